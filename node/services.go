@@ -10,8 +10,9 @@ import (
 	"cadastre/whois"
 )
 
-// serviceSteps build the services from the configuration and its files. Both the start and Check
-// run them, so a step must not take a port, write a file, or use the state or Raft.
+// serviceSteps returns the steps that build the services from the configuration and its files. Both
+// the node's start and Check run them, so a step must not open a port, write a file, or use the
+// state or Raft.
 func (n *node) serviceSteps() []func() error {
 	return []func() error{
 		n.openWebhooks, n.openACME, n.openEPP, n.openEPPService, n.openWHOIS, n.openRDAP, n.openConsole, n.openPortal, n.openAPI, n.openMail, n.openDNS,
@@ -50,7 +51,8 @@ func (n *node) openDNS() (err error) {
 	return err
 }
 
-// openEdges builds the services and takes their ports.
+// openEdges builds the services that face clients, such as EPP, WHOIS and DNS, and opens their
+// ports.
 func (n *node) openEdges(ctx context.Context) (err error) {
 	if len(n.cfg.DNS.Listen) > 0 {
 		n.published = n.raft.Subscribe()
@@ -83,7 +85,8 @@ func (n *node) openEdges(ctx context.Context) (err error) {
 	return err
 }
 
-// listen takes a TCP port, which is released if the start fails. It returns nil for no address.
+// listen opens a TCP port, which is closed again if the start fails. It returns nil for an empty
+// address.
 func (n *node) listen(key, address string) (net.Listener, error) {
 	if address == "" {
 		return nil, nil

@@ -16,12 +16,12 @@ import (
 
 // EntryToSkip is an entry of the log that a stopped node was asked to pass over.
 type EntryToSkip struct {
-	// Digest is by which operators name it.
+	// Digest is the hash by which operators identify the entry.
 	Digest string
-	// Commands is empty if they cannot be read.
+	// Commands are the commands in the entry. The list is empty if they cannot be decoded.
 	Commands []*fsmpb.Command
-	// isSkipped is set if the node skips the entry, and wasSkipped if it did so before it was
-	// asked.
+	// IsSkipped is set if the node skips the entry. WasSkipped is set if it had already skipped it
+	// before this request.
 	IsSkipped, WasSkipped bool
 }
 
@@ -47,7 +47,7 @@ func SkipEntry(cfg *Config, skip raftnode.Skip) (*EntryToSkip, error) {
 	digest := fsm.EntryDigest(data)
 	envelope := &fsmpb.Envelope{}
 	if proto.Unmarshal(data, envelope) != nil {
-		envelope = &fsmpb.Envelope{} // that may be why it ends nodes
+		envelope = &fsmpb.Envelope{} // That the entry cannot be decoded may be why it stops nodes.
 	}
 	entry := &EntryToSkip{Digest: digest, Commands: envelope.GetCommands()}
 	switch {

@@ -21,10 +21,10 @@ type socket struct {
 	address netip.AddrPort
 }
 
-// listener is an address that the node takes, with its key in the configuration.
+// listener is an address that the node listens on, with its key in the configuration.
 type listener struct{ key, network, address string }
 
-// listening lists the ports that the node takes.
+// listening lists the addresses that the node listens on.
 func (c *Config) listening() (list []listener) {
 	add := func(key, network, address string) {
 		if address != "" {
@@ -64,8 +64,8 @@ func (c *Config) listening() (list []listener) {
 	return list
 }
 
-// sockets resolves the address as listening does. An unspecified address stands for both families,
-// except that the name server keeps to the one that is written.
+// sockets returns the sockets that listening on the address would open. An unspecified address
+// stands for both IPv4 and IPv6, except that the name server uses only the family that is written.
 func (l listener) sockets() (list []socket, err error) {
 	resolved, err := net.ResolveTCPAddr("tcp", l.address)
 	if err != nil {
@@ -81,7 +81,7 @@ func (l listener) sockets() (list []socket, err error) {
 	return list, nil
 }
 
-// try takes the port as its service does, and releases it at once.
+// try opens the port as its service would, and closes it at once.
 func (l listener) try() error {
 	wanted, err := l.sockets()
 	if err != nil {
@@ -136,7 +136,7 @@ func anyCollide(a, b []socket) bool {
 	return slices.ContainsFunc(a, func(s socket) bool { return slices.ContainsFunc(b, s.collides) })
 }
 
-// collides reports whether both cannot be open at a time.
+// collides reports whether the two sockets cannot be open at the same time.
 func (s socket) collides(other socket) bool {
 	a := s.address.Addr()
 	b := other.address.Addr()
@@ -144,14 +144,14 @@ func (s socket) collides(other socket) bool {
 		a.Is4() == b.Is4() && (a == b || a.IsUnspecified() || b.IsUnspecified())
 }
 
-// mayCollide reports whether the other socket has the port on all addresses of IPv6. That usually
-// includes those of IPv4, but the system's tables do not say.
+// mayCollide reports whether other listens on the same port on all IPv6 addresses. That usually
+// includes the IPv4 addresses, but the system's tables do not say whether it does.
 func (s socket) mayCollide(other socket) bool {
 	return s.isUDP == other.isUDP && other.address == netip.AddrPortFrom(netip.IPv6Unspecified(), s.address.Port())
 }
 
-// tcpListening is the state of a listening socket in the tables of Linux
-// (include/net/tcp_states.h); one of UDP that is not connected has that of a closed one.
+// These are socket states in the tables of Linux (include/net/tcp_states.h). A UDP socket that is
+// not connected has the state of a closed TCP socket.
 const (
 	tcpListening   = "0A"
 	udpUnconnected = "07"
@@ -181,8 +181,8 @@ func filesOfProcessIn(dir string) (files []string) {
 	return files
 }
 
-// openSockets lists the listening ports of the machine as far as the system tells: those among the
-// given open files, and the others.
+// openSockets reads the machine's listening sockets from the tables in dir, as far as the system
+// shows them. own are the sockets that are among the given open files, and others are the rest.
 func openSockets(dir string, files []string) (own, others []socket) {
 	for table, state := range map[string]string{"tcp": tcpListening, "tcp6": tcpListening, "udp": udpUnconnected, "udp6": udpUnconnected} {
 		f, err := os.Open(filepath.Join(dir, table))
@@ -208,8 +208,8 @@ func openSockets(dir string, files []string) (own, others []socket) {
 	return own, others
 }
 
-// decodeSocket reads an address such as 0100007F:0035: words of four bytes, each in the order of
-// the processor, which is little-endian on all that the program is made for.
+// decodeSocket parses an address such as 0100007F:0035. The host consists of four-byte words in the
+// processor's byte order, which is little-endian on all supported platforms.
 func decodeSocket(text string) (netip.AddrPort, bool) {
 	host, portText, _ := strings.Cut(text, ":")
 	raw, err := hex.DecodeString(host)

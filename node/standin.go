@@ -25,8 +25,8 @@ import (
 )
 
 // unrehearsedParts are the parts of the metrics that describe a running node, or what it sends. A
-// rehearsal collects all others. If one of those needs more than the store, every rehearsal reports
-// CadastreMetricsIncomplete.
+// rehearsal collects all other parts. If one of the collected parts needs more than the store,
+// every rehearsal reports CadastreMetricsIncomplete.
 var unrehearsedParts = []string{"raft", "certificates", "storage", "backup", "work", "seed", "grpc", "panics", "escrow", "mail"}
 
 // standIn is a node that has only a rehearsal's copy of the state. It has no ports, no certificate and
@@ -78,7 +78,8 @@ func (s *standIn) openEPP() (err error) {
 	return err
 }
 
-// machineTime returns what the machines' clocks would show at the moment that is rehearsed.
+// machineTime returns what the machines' clocks would show at the moment that the rehearsal has
+// reached.
 func (s *standIn) machineTime() (now time.Time) {
 	_ = s.node.store.View(func(tx *store.ReadTx) error { // a failing store ends the rehearsal
 		now = tx.LeaderNow()
@@ -115,18 +116,19 @@ type standInService struct {
 	openEPP func() error
 }
 
-// Members is refused, because there are none to ask.
+// Members is refused, because a rehearsal has no nodes to ask.
 func (*standInService) Members(context.Context, *clusterpb.MembersRequest) (*clusterpb.MembersResponse, error) {
 	return nil, cluster.Refuse(registry.CodeUnimplementedOption, "", "", "this command asks the nodes, and a rehearsal has none")
 }
 
-// Overview is refused for the same reason.
+// Overview is refused, because a rehearsal has no nodes to ask.
 func (s *standInService) Overview(ctx context.Context, _ *clusterpb.OverviewRequest) (*clusterpb.OverviewResponse, error) {
 	_, err := s.Members(ctx, &clusterpb.MembersRequest{})
 	return nil, err
 }
 
-// HouseOrder makes the EPP server when it is first needed, since that takes the time of a login.
+// HouseOrder creates the EPP server when it is first needed, because creating it takes as long as a
+// login.
 func (s *standInService) HouseOrder(ctx context.Context, req *clusterpb.HouseOrderRequest) (*clusterpb.HouseOrderResponse, error) {
 	if err := s.openEPP(); err != nil {
 		return nil, err
@@ -134,9 +136,11 @@ func (s *standInService) HouseOrder(ctx context.Context, req *clusterpb.HouseOrd
 	return s.Service.HouseOrder(ctx, req)
 }
 
-// standInLog is a leader that applies each command at once.
+// standInLog takes the place of Raft in a rehearsal. It acts as a leader that applies each command
+// at once.
 type standInLog struct {
-	// Raft is nil. Its other methods serve the commands that operate a cluster, which scripts cannot have.
+	// Raft is nil. The methods that standInLog does not override are used only by commands that
+	// operate a cluster, which a rehearsal's script cannot contain.
 	cluster.Raft
 	rehearsed rehearsal.Copy
 	levels    func() (*fsm.Levels, error)

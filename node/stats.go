@@ -9,8 +9,8 @@ import (
 	"cadastre/internal/pause"
 )
 
-// sampleInterval is how often the counters are read for the figures of the last hour; events are as
-// exact as this.
+// sampleInterval is how often the counters are read for the figures of the last hour. It also
+// limits how exact the times of events are.
 const sampleInterval = time.Second
 
 // recordStats feeds the recorder until ctx ends.

@@ -8,7 +8,7 @@ import (
 	"cadastre/cluster/identity"
 )
 
-// fillStatus adds what this node knows of itself to what it tells operators and other nodes.
+// fillStatus adds this node's own data to the status that it reports to operators and other nodes.
 func (n *node) fillStatus(status *clusterpb.StatusResponse) {
 	disk := n.raft.Disk()
 	status.DiskLow, status.DiskShort, status.DiskFreeBytes, status.Unready = disk.IsLow, disk.IsShort, disk.FreeBytes, n.unreadiness()
@@ -50,7 +50,8 @@ func (n *node) certificateMessages() []*clusterpb.ServiceCertificate {
 	return all
 }
 
-// fillHealth adds what only this node knows, and any node needs for the list of findings.
+// fillHealth adds to h the facts that only this node knows, and that any node needs to make the
+// list of findings.
 func (n *node) fillHealth(h *clusterpb.NodeHealth) {
 	h.Findings = n.watch.Findings()
 	h.ComingFindings = n.watch.Coming()

@@ -31,7 +31,8 @@ func openStopped(open storeOpener, cfg *Config, log io.Writer) (*node, error) {
 	return n, n.openStateWith(open)
 }
 
-// Inspect verifies the data of a stopped node. It writes no file, because the node could not use one of root's.
+// Inspect verifies the data of a stopped node. It writes no file, because it may run as root, and
+// the node could not use a file that root owns.
 func Inspect(cfg *Config, log io.Writer) (*Held, error) {
 	unlock, err := lockDataDir(cfg)
 	if err != nil {
@@ -66,7 +67,8 @@ func (h *Held) BeyondState() uint64 {
 // recoverReason is what the audit log says about the commands of a recovery.
 const recoverReason = "the cluster was recovered after the loss of its majority"
 
-// Recover makes a stopped node the only member of its cluster and returns what it holds then.
+// Recover makes a stopped node the only member of its cluster. It returns a description of the
+// node's data afterwards, and a report of the changes.
 func Recover(ctx context.Context, cfg *Config, log io.Writer) (stored *Held, report *RecoveryReport, err error) {
 	n, err := openStopped(store.OpenSized, cfg, log)
 	if err != nil {

@@ -14,8 +14,7 @@ func (e *StayDownError) Error() string { return e.Reason.Error() }
 // Unwrap returns the reason.
 func (e *StayDownError) Unwrap() error { return e.Reason }
 
-// notifySystemd sends the node's state to the service manager. One that does not listen is no
-// reason to stop.
+// notifySystemd sends the node's state to the service manager. A failure is only logged.
 func (n *node) notifySystemd(state string) {
 	if err := sdnotify.Send(state); err != nil {
 		n.logger.Warn("could not report the node's status to the service manager", "error", err)
@@ -42,9 +41,9 @@ func (n *node) serveSystemd(ctx context.Context) error {
 	}
 }
 
-// awaitServing returns once the node answers resolvers and has what it had before it was stopped.
-// It waits for no leader: when all nodes of a cluster are started, none has one before the others
-// are there.
+// awaitServing returns once the node answers resolvers and has regained the state that it had
+// before it was stopped. It does not wait for a leader, because when all nodes of a cluster are
+// started, there is none until the others are up. It reports false if ctx has ended.
 func (n *node) awaitServing(ctx context.Context) bool {
 	if n.dns != nil {
 		select {

@@ -13,10 +13,11 @@ import (
 	"cadastre/store"
 )
 
-// ownTokenSeconds is how long the token lives with which this node joins itself.
+// ownTokenSeconds is the lifetime of the join token with which this node makes itself a member.
 const ownTokenSeconds = 60
 
-// standInNode is a member for as long as the only one takes to come back at other addresses.
+// standInNode is the id of a temporary member. It keeps the cluster from having no member while the
+// only node is removed and joins again at other addresses.
 const standInNode = "stand-in-of-a-restore"
 
 // proposeFunc has a command applied and returns its result.
@@ -35,11 +36,11 @@ type takeover struct {
 	reason  string
 	// self is the node's id with its present addresses.
 	self registry.Node
-	// fittingTrust returns the authorities that the state has to trust in place of the given ones,
-	// nil if those will do. They come from caFile.
+	// fittingTrust returns the authorities from caFile that the state has to trust in place of the
+	// given ones, or nil if the given ones will do.
 	fittingTrust func(trusted [][]byte) [][]byte
 	caFile       string
-	// erasures are repeated where the state lacks them.
+	// erasures lists the erasures to repeat if the state lacks them.
 	erasures erasureLists
 }
 
@@ -82,8 +83,9 @@ func (t *takeover) run(ctx context.Context) (report *RecoveryReport, err error) 
 	return report, t.reportPeriods(report)
 }
 
-// commit sends the command, as whoever has the data directory unless it names an actor. Anything
-// but a command that has taken effect is an error.
+// commit applies the command. Unless the command names an actor, it is sent as the offline actor,
+// which stands for whoever has the data directory. Any result other than a command that has taken
+// effect is an error.
 func (t *takeover) commit(ctx context.Context, command *fsmpb.Command) error {
 	if command.GetActor() == nil {
 		command.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OFFLINE, Id: "offline"}
@@ -102,8 +104,9 @@ func (t *takeover) commit(ctx context.Context, command *fsmpb.Command) error {
 	return nil
 }
 
-// raiseLevel brings the state to this program's feature level, since earlier ones do not know the
-// actor of the other commands. The members that might not support it are about to be removed.
+// raiseLevel raises the state to this program's feature level, because earlier levels do not know
+// the actor that sends the other commands of a takeover. The members that might not support the
+// level are about to be removed.
 func (t *takeover) raiseLevel(ctx context.Context) error {
 	nodes, err := members(t.store)
 	if err != nil {
@@ -124,8 +127,9 @@ func (t *takeover) isAsConfigured(m registry.Node) bool {
 	return m.ID == t.self.ID && m.RaftAddress == t.self.RaftAddress && m.GRPCAddress == t.self.GRPCAddress
 }
 
-// keeper chooses the node that stays a member until this node has joined: there is always
-// one. It is this node itself if the state has it as it is.
+// keeper chooses the node that stays a member until this node has joined, because the state must
+// always have a member. It chooses this node itself if the state has it with its present addresses.
+// It reports false if no node is suitable.
 func (t *takeover) keeper(nodes []registry.Node) (registry.Node, bool) {
 	var found registry.Node
 	for _, m := range nodes {
@@ -149,7 +153,8 @@ func (t *takeover) reduceMembers(ctx context.Context) (removed []string, err err
 		return nil, errors.New("the state has no members: `cadastre cluster init` has not finished on it")
 	}
 	keeper, ok := t.keeper(nodes)
-	if !ok && t.reason == restoreReason { // it works on a copy, so no interruption can leave the stand-in behind
+	// A restore works on a copy, so no interruption can leave the stand-in behind.
+	if !ok && t.reason == restoreReason {
 		keeper = registry.Node{ID: standInNode, RaftAddress: "restored.invalid:1", GRPCAddress: "restored.invalid:2"}
 		if err := t.join(ctx, keeper); err != nil {
 			return nil, err
@@ -192,7 +197,7 @@ func (t *takeover) removeMember(ctx context.Context, id string) error {
 	return nil
 }
 
-// join makes a node a member as any other becomes one, by a token.
+// join makes a node a member in the usual way, with a join token.
 func (t *takeover) join(ctx context.Context, member registry.Node) error {
 	secret := make([]byte, sha256.Size)
 	_, _ = rand.Read(secret) // never fails: crypto/rand ends the process instead

@@ -18,7 +18,7 @@ import (
 	"cadastre/store"
 )
 
-// TestRegistryFlag makes "cadastre server" the process of a test registry.
+// TestRegistryFlag is the flag that makes "cadastre server" run as the process of a test registry.
 const TestRegistryFlag = "test-registry"
 
 // maxTestRegistries is as many as a large machine has memory for.
@@ -52,14 +52,15 @@ func (n *node) openTestRegistries() (console.TestRegistries, error) {
 		Dir: filepath.Join(n.cfg.DataDir, "test"), MaxRunning: c.TestRegistries, Host: host, FirstPort: c.TestPort,
 		TLS: cmp.Or(n.eppTLS, n.registrarTLS(nil)), Identify: n.identifyEPPClient,
 		Passed: n.recordPassedTest, State: n.store, Logger: n.logger.With("part", "test registries"),
-		Command: func(dir string) *exec.Cmd { // it ends when its input does
+		Command: func(dir string) *exec.Cmd { // The process ends when its standard input is closed.
 			return exec.CommandContext(context.Background(), program, "server", "--"+TestRegistryFlag, dir)
 		},
 	})
 	return consoleTests{n.tests}, nil
 }
 
-// listenTestRegistries takes their ports, at the console's address.
+// listenTestRegistries opens the EPP ports of the test registries, on the host of the console's
+// address.
 func (n *node) listenTestRegistries() error {
 	if n.tests == nil {
 		return nil
@@ -70,8 +71,8 @@ func (n *node) listenTestRegistries() error {
 	return portError("console", "console.test_port", ports, n.tests.Listen(context.Background()))
 }
 
-// recordPassedTest ticks off an operation for a registrar in the state testing. If that fails, the
-// operation's next success is another chance.
+// recordPassedTest records that a registrar in the state "testing" has passed an operation of its
+// technical test. If recording fails, it is tried again the next time that the operation succeeds.
 func (n *node) recordPassedTest(ctx context.Context, id registry.RegistrarID, operation registry.TestOperation) {
 	isNews := false
 	err := n.store.View(func(tx *store.ReadTx) error {

@@ -62,8 +62,8 @@ func (n *node) startClearinghouse(s *stage) {
 	}
 }
 
-// tmchDescs describes the numbers about the clearinghouse and about monthly reports. They come from
-// the state, so that every node tells when the sending one is dead.
+// tmchDescs describes the metrics about the clearinghouse and about monthly reports. They come from
+// the state, so every node reports them even if the sending node is dead.
 type tmchDescs struct{ stale, waited, rejected, unsent *prometheus.Desc }
 
 func newTMCHDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *tmchDescs {

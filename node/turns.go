@@ -10,14 +10,15 @@ import (
 	"cadastre/registry"
 )
 
-// inTurn runs heavy local work when neither this node nor another voter does any. The logs of all
-// nodes call it by the name in what. fn must not call inTurn.
+// inTurn runs fn, which is heavy local work, at a time when neither this node nor another voter
+// does such work. what names the work in the logs of all nodes. fn must not call inTurn.
 func (n *node) inTurn(ctx context.Context, what string, fn func(context.Context) error) error {
 	return n.turns.Do(ctx, what, fn)
 }
 
-// askForClaims is turns.Queue.Ask. A replica asks nobody, because no commit waits for it. The roles
-// come from the state, which a node also has while it is out of Raft.
+// askForClaims implements turns.Queue.Ask. It returns the other voters' claims to a turn, and the
+// voters that did not answer. A replica asks nobody, because no commit waits for it. The roles come
+// from the state, which a node has even while it is out of Raft.
 func (n *node) askForClaims(ctx context.Context) (claims []turns.Claim, silent []string, err error) {
 	nodes, err := members(n.store)
 	if err != nil {

@@ -11,7 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// watchMetrics gives the node's metrics to its watch until ctx ends, whether or not it serves them.
+// watchMetrics feeds the node's metrics to n.watch, which derives findings from them, until ctx
+// ends. It does so whether or not the node serves metrics.
 func (n *node) watchMetrics(ctx context.Context) error {
 	metrics := prometheus.NewRegistry()
 	if err := metrics.Register(newNodeCollector(n)); err != nil {

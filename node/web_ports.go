@@ -13,17 +13,18 @@ import (
 
 // webService is a service over HTTPS, which can share its address with the others.
 type webService struct {
-	// name is its table in the configuration.
+	// name is the name of the service's table in the configuration.
 	name, address string
 	// host is the name in its base_url as TLS carries it, or "" if there is none.
 	host      string
 	cert, key string
 	proxies   webserver.Proxies
-	// isDefault is set for the service that gets the connections that name no other.
+	// isDefault is set for the service that gets the connections whose host name matches no other
+	// service.
 	isDefault bool
 }
 
-// webServices lists those that are switched on.
+// webServices lists the web services that are switched on.
 func (c *Config) webServices() []webService {
 	return slices.DeleteFunc([]webService{
 		{"rdap", c.RDAP.Listen, serverName(c.RDAP.BaseURL), c.RDAP.TLSCert, c.RDAP.TLSKey, nil, true},
@@ -43,7 +44,7 @@ func (c *Config) WebHosts() (hosts []string) {
 	return hosts
 }
 
-// convertHosts gives the base URLs the host names that browsers use, which are in ASCII.
+// convertHosts converts the host names in the base URLs to their ASCII form, which browsers use.
 func (c *Config) convertHosts() {
 	for _, base := range []*string{&c.RDAP.BaseURL, &c.Console.BaseURL, &c.Portal.BaseURL, &c.API.BaseURL} {
 		if host, name := hostOf(*base), serverName(*base); name != "" && !strings.EqualFold(strings.TrimSuffix(host, "."), name) {
@@ -91,8 +92,8 @@ func (c *Config) validateSharing() error {
 	return nil
 }
 
-// webCertificate returns the source of a service's certificate: its files, or else the ACME
-// server. With nil, the service shows the node's own.
+// webCertificate returns the source of a service's certificate: its files, or else the ACME server.
+// If it returns nil, the service presents the node's own certificate.
 func (n *node) webCertificate(name string) (func(*tls.ClientHelloInfo) (*tls.Certificate, error), error) {
 	services := n.cfg.webServices()
 	s := services[slices.IndexFunc(services, func(s webService) bool { return s.name == name })]
@@ -108,8 +109,8 @@ func (n *node) webCertificate(name string) (func(*tls.ClientHelloInfo) (*tls.Cer
 	}, nil
 }
 
-// listenWeb takes the ports of the web services. A port gets a router if it is shared, or if a
-// challenge may arrive there.
+// listenWeb opens the ports of the web services. A port gets a router if it is shared, or if an
+// ACME challenge may arrive there.
 func (n *node) listenWeb() error {
 	ports := map[string]*webserver.Port{"rdap": &n.rdapPort, "console": &n.consolePort, "portal": &n.portalPort, "api": &n.apiPort}
 	for _, group := range n.cfg.webGroups() {

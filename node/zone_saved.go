@@ -16,7 +16,8 @@ import (
 // savedZonesDir holds the name server's copies of large zones.
 func (c *Config) savedZonesDir() string { return filepath.Join(c.DataDir, "saved-zones") }
 
-// saveConfig has large zones saved for the next start. It is nil if this build cannot be told from others.
+// saveConfig returns the settings with which the name server saves large zones for the next start.
+// It returns nil if this build cannot be told from others.
 func (n *node) saveConfig(source *zoneSource) *dnsedge.SaveConfig {
 	build, err := buildStamp()
 	if err != nil {
@@ -34,7 +35,8 @@ func (n *node) saveConfig(source *zoneSource) *dnsedge.SaveConfig {
 	}
 }
 
-// buildStamp tells this build from others, also from those of the same version.
+// buildStamp returns a text that distinguishes this build from others, even from builds of the same
+// version.
 func buildStamp() (string, error) {
 	path, err := os.Executable()
 	if err != nil {
@@ -47,9 +49,10 @@ func buildStamp() (string, error) {
 	return fmt.Sprintln(BuildVersion(), info.Size(), info.ModTime().UnixNano()), nil
 }
 
-// mark hashes the publication of a serial, with its number, time and records, and what it belongs
-// to. A state that went another way after a restore has another one under that serial, or none. The
-// mark is empty if the journal does not have the serial.
+// mark returns the hash that identifies a saved zone. It covers the publication with the given
+// serial (its number, time and records), and the build, cluster and TLD. A state that diverged
+// after a restore has a different publication under that serial, or none. The mark is empty if the
+// journal does not have the serial.
 func (s *zoneSource) mark(build, tld string, serial uint32) (mark string, err error) {
 	name := registry.DomainName(tld)
 	err = s.store.View(func(tx *store.ReadTx) (err error) {

@@ -27,13 +27,13 @@ import (
 const (
 	// pollInterval is how often the state is asked whether to begin or to stop.
 	pollInterval = 250 * time.Millisecond
-	// renewInterval lets some renewals of a lease be lost.
+	// renewInterval is short enough for a lease to survive a few lost renewals.
 	renewInterval = policy.EscrowLease / 4
 	// StopTimeout bounds a command that a node sends while it stops.
 	StopTimeout = time.Second
 )
 
-// Cluster is the log, from any node.
+// Cluster gives any node access to the replicated log.
 type Cluster interface {
 	Propose(ctx context.Context, command *fsmpb.Command) (*fsmpb.Result, error)
 	// Linearizable returns when the node's state has all that was committed.
@@ -42,13 +42,13 @@ type Cluster interface {
 
 // Job is work that one node of the cluster does at a time.
 type Job struct {
-	// Name tells its lease from those of other jobs.
+	// Name distinguishes the job's lease from the leases of other jobs.
 	Name string
-	// Wanted reports whether there is any use in running the job; nil means always. While there is
-	// none, nothing is written to the log.
+	// Wanted reports whether the job has anything to do; nil means always. While it reports false,
+	// the node takes no lease, so nothing is written to the log.
 	Wanted func(*store.ReadTx) bool
-	// Run does the work until ctx ends, which it does before another node can take over. The state
-	// has all that earlier nodes have reported.
+	// Run does the work until ctx ends, which happens before another node can take over. When Run
+	// starts, the state has all the progress that earlier nodes have reported.
 	Run func(ctx context.Context, turn *Turn)
 }
 
@@ -58,7 +58,8 @@ type Turn struct {
 	attempt   uint64
 }
 
-// Lease names the lease in commands, so that those of a node that has lost it are refused.
+// Lease returns the lease for use in commands, so that the commands of a node that has lost it are
+// refused.
 func (t *Turn) Lease() *fsmpb.OutboxLease {
 	return &fsmpb.OutboxLease{Job: t.job, Node: t.node, Attempt: t.attempt}
 }
@@ -123,7 +124,8 @@ func (s *Sender) maySend(job Job) (may bool) {
 	return may
 }
 
-// runTurn runs the job for as long as the lease that was asked for at that time is kept.
+// runTurn runs the job, and renews its lease, for as long as the node keeps the lease. asked is the
+// time at which the lease was requested.
 func (s *Sender) runTurn(ctx context.Context, job Job, turn *Turn, asked time.Time) {
 	s.Log.Info("this node sends", "job", job.Name)
 	defer s.Log.Info("this node sends no more", "job", job.Name)
@@ -160,7 +162,7 @@ func (s *Sender) runTurn(ctx context.Context, job Job, turn *Turn, asked time.Ti
 	job.Run(running, turn)
 }
 
-// RetryAfter returns the wait after so many failures in a row.
+// RetryAfter returns how long to wait after the given number of failures in a row.
 func RetryAfter(failures uint32) time.Duration {
 	waits := [...]time.Duration{time.Second, 5 * time.Second, 30 * time.Second, time.Minute, 5 * time.Minute, 15 * time.Minute, 30 * time.Minute, time.Hour}
 	return waits[min(max(failures, 1), uint32(len(waits)))-1]

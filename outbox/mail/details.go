@@ -9,7 +9,8 @@ import (
 	"cadastre/store"
 )
 
-// describeDetails shows a holder her present data. The identity number is left for the site to show.
+// describeDetails describes the notice that shows a holder their present data. It leaves out the
+// identity number, which only the site shows.
 func describeDetails(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
 	c, found := tx.AddresseeOf(n)
 	tld, hasTLD := tx.TLDOf(registry.DomainName(n.Subject))

@@ -35,7 +35,8 @@ type BilledName struct {
 	IsBarred bool
 }
 
-// directKinds are those for the customers of the house registrar, and about them.
+// directKinds returns the kinds of notice for direct customers, who buy from the house registrar,
+// and the kind that tells staff about their names.
 func directKinds() []kind {
 	return []kind{
 		{name: registry.NoticePayment, isAlone: true, daily: maxDailyToOthers, isCostly: true, describe: describePayment},
@@ -79,7 +80,8 @@ func describePayment(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 	return s.withBill(tx, p, s.aboutRequest(tx, n, p))
 }
 
-// withBill adds what a request asks for by now, and reports whether anything is due.
+// withBill adds to item what the payment request asks for at present, and reports whether anything
+// is due.
 func (s *Sender) withBill(tx *store.ReadTx, p *registry.PaymentRequest, item Item) (Item, bool) {
 	b := invoice.BillOf(tx, p)
 	item.Reference, item.Amount, item.Until, item.Text = p.Reference, b.Due.FormatWithCurrency(p.Currency), b.PayBy, b.Note

@@ -9,7 +9,8 @@ import (
 	"cadastre/store"
 )
 
-// findHeldNames has one occasion for each day on which the first of the names would stop waiting.
+// findHeldNames returns an occasion for each bookkeeper if the first of the held names is about to
+// stop waiting. The occasion's key is the day on which that would happen.
 func findHeldNames(_ *Sender, tx *store.ReadTx) (found []occasion) {
 	var first string
 	tx.EachPaymentRequest(store.HeldRequests, func(p *registry.PaymentRequest) bool {

@@ -10,10 +10,11 @@ import (
 	"cadastre/store"
 )
 
-// reminderDays are how many days before its end a certificate or a token is mailed about, the fewest first.
+// reminderDays lists how many days before the expiry of a certificate or a token a reminder is
+// mailed, in ascending order.
 var reminderDays = []int{3, 14, 30}
 
-// reminderOf returns the reminder that is due for something that ends, if any is.
+// reminderOf returns the reminder that is due for something that expires at end, if one is due.
 func (s *Sender) reminderOf(to registry.Recipient, subject string, end time.Time) []occasion {
 	left := end.Sub(s.now())
 	for _, days := range reminderDays {
@@ -31,7 +32,8 @@ func pinnedEnds(r *registry.Registrar) (ends []time.Time) {
 	return ends
 }
 
-// findCertificates covers the certificate that a registrar uses, and all that it has pinned.
+// findCertificates returns the reminders that are due for the certificate that each registrar uses,
+// and for all that it has pinned.
 func findCertificates(s *Sender, tx *store.ReadTx) (found []occasion) {
 	for _, r := range mailedRegistrars(tx) {
 		ends := append(pinnedEnds(r), s.certificates[r.ID])
