@@ -21,8 +21,9 @@ import (
 const (
 	// maxFindings bounds the findings that a node follows.
 	maxFindings = 1000
-	// turnIntervals is how many intervals a node leaves to each node before it, and endIntervals for
-	// how many a finding must be gone, so that one that comes and goes makes one mail.
+	// turnIntervals is how many intervals a node waits for each node whose turn comes before its
+	// own. endIntervals is how many intervals a finding must be gone before its end is mailed, so
+	// that a finding that comes and goes causes only one mail.
 	turnIntervals, endIntervals = 3, 3
 	// reminderInterval is how often a warning is mailed while it lasts.
 	reminderInterval = 7 * day
@@ -42,25 +43,28 @@ func (f *Finding) key() string { return messageID(f.Key, f.Urgency)[:16] }
 // Status is how the cluster looks from one node.
 type Status struct {
 	Findings []Finding
-	// Unsure reports whether a finding that is missing may only be out of sight. It may be nil.
+	// Unsure reports whether a finding that is missing from Findings may still hold, and only be
+	// invisible from this node. It may be nil.
 	Unsure func(*Finding) bool
-	// Mailed has, for each other node that answers and mails findings, the keys of those that it has mailed.
+	// Mailed has an entry for each other node that answers and mails findings. The entry lists the
+	// keys of the findings that the node has mailed.
 	Mailed map[string][]string
 }
 
 // Progress is what a Reporter tells the other nodes.
 type Progress struct {
-	// Mailed are the keys of the open findings that it has mailed.
+	// Mailed are the keys of the open findings that this node has mailed.
 	Mailed []string
-	// Undelivered says why an operator lacks a mail, "" if none does.
+	// Undelivered says why a mail has not reached an operator, or is "" if all have.
 	Undelivered string
 }
 
-// Reporter mails each new finding, a weekly reminder, and its end to the operators. A finding counts as
-// mailed once the relay has taken it for one of them.
+// Reporter mails each new finding, a weekly reminder, and the finding's end to the operators. A
+// finding counts as mailed once the relay has accepted it for one operator.
 //
-// It runs on every node and writes nothing to the log. The nodes take turns in the order of their ids:
-// each waits longer than the one before, and then mails what none of those that it reaches has mailed.
+// A Reporter runs on every node and writes nothing to the log. The nodes take turns in the order of
+// their ids: each waits longer than the one before it, and then mails the findings that no node it
+// can reach has mailed.
 type Reporter struct {
 	*Mailer
 	// Operators returns addresses from registry.ParseMailAddress. They may change while it runs.
@@ -69,13 +73,14 @@ type Reporter struct {
 	Read func(context.Context) (*Status, error)
 	// Publish tells the other nodes what this one has mailed.
 	Publish func(*Progress)
-	// File keeps that over a restart.
+	// File keeps the list of mailed findings across a restart.
 	File string
 
 	// to is what Operators returned last.
 	to       []string
 	followed map[string]*followed
-	// again are mails that some operators have got and that the relay wants later for others.
+	// again holds the mails to retry: some operators have got the report, but the relay did not
+	// accept it for the others.
 	again []*message
 	// recent has the times of the last day's reports.
 	recent []time.Time
@@ -87,6 +92,8 @@ type Reporter struct {
 	pauseIntervals int
 }
 
+// followed is a finding that the Reporter tracks, from when it first appears until its end is dealt
+// with.
 type followed struct {
 	Finding
 	Since time.Time
@@ -112,7 +119,8 @@ func (r *Reporter) Run(ctx context.Context) {
 	}
 }
 
-// readOperators takes in a change of the addresses. If there is a new one, the open findings are mailed again.
+// readOperators applies a change of the operators' addresses. If an address is new, the open
+// findings are mailed again.
 func (r *Reporter) readOperators() {
 	next := r.Operators()
 	if slices.Equal(next, r.to) {
@@ -142,7 +150,9 @@ func (r *Reporter) load(now time.Time) {
 		r.Log.Warn("findings may be mailed again, because the list of those that were cannot be read", "error", err)
 	}
 	for _, f := range kept {
-		if f.Key == "" { // of a release up to 0.5.0: if it still holds, it is mailed again
+		// The record is from release 0.5.0 or earlier. If the finding still holds, it is mailed
+		// again.
+		if f.Key == "" {
 			continue
 		}
 		f.seenAt = now
@@ -173,7 +183,8 @@ func (r *Reporter) save() {
 	}
 }
 
-// takeStatus takes in a status, and returns how many nodes have their turn before this one.
+// takeStatus updates the followed findings from a status, and returns how many nodes have their
+// turn before this one.
 func (r *Reporter) takeStatus(status *Status, now time.Time) (turn int) {
 	for _, f := range status.Findings {
 		if r.followed[f.key()] == nil && len(r.followed) < maxFindings {
@@ -190,7 +201,8 @@ func (r *Reporter) takeStatus(status *Status, now time.Time) (turn int) {
 		}
 		for _, key := range keys {
 			f := r.followed[key]
-			if f == nil || f.By == r.NodeID && r.NodeID < node { // of two that have mailed it, the first goes on
+			// If two nodes have mailed it, the one with the lower id stays responsible.
+			if f == nil || f.By == r.NodeID && r.NodeID < node {
 				continue
 			}
 			f.By = node
@@ -202,8 +214,8 @@ func (r *Reporter) takeStatus(status *Status, now time.Time) (turn int) {
 	return turn
 }
 
-// news returns the findings to mail, open and ended ones, and forgets those whose end needs no mail
-// from this node.
+// news returns the open findings that need a mail, and the ended findings whose end this node has
+// to mail. It forgets the other ended findings.
 func (r *Reporter) news(status *Status, now time.Time) (due, ended []*followed) {
 	turn := r.takeStatus(status, now)
 	for key, f := range r.followed {
@@ -230,7 +242,8 @@ func (r *Reporter) news(status *Status, now time.Time) (due, ended []*followed) 
 	return due, ended
 }
 
-// isDue reports whether an open finding needed a mail at the time. A note gets no reminder.
+// isDue reports whether an open finding needed a mail at the given time. A finding of the urgency
+// "info" gets no reminder.
 func (f *followed) isDue(at time.Time) bool {
 	if f.By == "" {
 		return !at.Before(f.Since)
@@ -238,7 +251,7 @@ func (f *followed) isDue(at time.Time) bool {
 	return f.Urgency != "info" && at.Sub(f.MailedAt) >= reminderInterval
 }
 
-// order puts the most urgent first.
+// order returns a sort key that puts the most urgent findings first.
 func (f *followed) order() string {
 	return map[string]string{"critical": "0", "warning": "1", "info": "2"}[f.Urgency] + f.Key
 }
@@ -248,7 +261,7 @@ func (r *Reporter) report(ctx context.Context, status *Status, now time.Time) {
 	defer r.publish()
 	r.recent = slices.DeleteFunc(r.recent, func(at time.Time) bool { return now.Sub(at) > day })
 	if len(r.recent) >= maxDailyToOthers && now.Sub(r.recent[len(r.recent)-1]) < time.Hour {
-		return // beyond the bound, an outage must still be reported
+		return // Beyond the daily bound, one report an hour is still sent, because an outage must be reported.
 	}
 	r.again = slices.DeleteFunc(r.again, func(m *message) bool { return now.Sub(m.date) > registry.NoticeLifetime })
 	if r.awaitRetry(slices.Concat(due, ended), now) {
@@ -307,8 +320,9 @@ func (r *Reporter) sendEach(relay session, mails []*message) (left []*message, i
 	return left, isTaken
 }
 
-// awaitRetry reports whether to leave the relay alone for now, and otherwise plans the attempt after
-// this one. The pause grows while attempts fail, but news never waits for it.
+// awaitRetry reports whether to wait before trying the relay again. If not, it sets the time of the
+// attempt after this one. The pause grows while attempts fail, but does not apply if the findings
+// to mail have changed.
 func (r *Reporter) awaitRetry(news []*followed, now time.Time) bool {
 	if r.failure == "" {
 		r.pauseIntervals = 0
@@ -321,7 +335,8 @@ func (r *Reporter) awaitRetry(news []*followed, now time.Time) bool {
 	return false
 }
 
-// mails writes one for each operator. If the operator's templates fail, the built-in ones are used.
+// mails writes one mail for each operator. If the operator's templates fail, the built-in ones are
+// used.
 func (r *Reporter) mails(due, ended []*followed) (mails []*message) {
 	var items []Item
 	about := []string{r.NodeID}

@@ -9,7 +9,8 @@ import (
 	"cadastre/store"
 )
 
-// describeInvitation has nothing to say once the invitation is accepted, replaced or expired.
+// describeInvitation describes an invitation. It reports false once the invitation is accepted,
+// replaced or expired.
 func describeInvitation(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
 	employer := &registry.Registrar{Name: cmp.Or(s.From.Name, s.From.domain())}
 	if kind, id := n.Recipient.Parts(); kind == registry.ToRegistrar {

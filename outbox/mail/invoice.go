@@ -11,9 +11,11 @@ import (
 // registry.NoticeMemory, so that none is mailed twice.
 const invoiceMailTime = 30 * day
 
-// findInvoices leaves out what a restore lost, which was sent before.
+// findInvoices returns the recent invoices to mail to registrars. It leaves out invoices that a
+// restore had lost, because they were mailed before.
 func findInvoices(_ *Sender, tx *store.ReadTx) (found []occasion) {
-	for _, r := range tx.Registrars() { // and not all documents, most of which may be those of direct customers
+	// Go by registrar, because most of all documents may be those of direct customers.
+	for _, r := range tx.Registrars() {
 		tx.InvoicesBack(r.ID, func(i *store.Invoice) bool {
 			isRecent := tx.Now().Sub(i.IssuedAt) < invoiceMailTime
 			if isRecent && !i.IsRecovered && invoiceAddress(tx, i) != "" {
@@ -25,7 +27,8 @@ func findInvoices(_ *Sender, tx *store.ReadTx) (found []occasion) {
 	return found
 }
 
-// invoiceAddress is the registrar's present one for invoices, and otherwise that for all its mail.
+// invoiceAddress returns the registrar's present address for invoices, or else its address for all
+// mail.
 func invoiceAddress(tx *store.ReadTx, i *store.Invoice) string {
 	if r, found := tx.Registrar(i.Registrar); found && r.Billing != nil && r.Billing.Party.Email != "" {
 		return r.Billing.Party.Email

@@ -14,19 +14,22 @@ type kind struct {
 	name string
 	// isAlone gives each notice a mail of its own.
 	isAlone bool
-	// isUrgent sends it before other mail. isPrompt does so too, and without waiting for other notices.
+	// isUrgent sends the notice before other mail. isPrompt does so too, and does not wait for
+	// other notices that could share the mail.
 	isUrgent, isPrompt bool
 	// daily, if set, takes the place of maxDailyToContact or maxDailyToOthers.
 	daily int
-	// isCostly marks mail that comes by the thousand and takes long to make. It is planned in small
-	// parts, and gives way to prompt mail within a session.
+	// isCostly marks mail that comes by the thousand and takes long to make. Such mail is planned
+	// in small batches, and gives way to prompt mail within a session.
 	isCostly bool
-	// causedBy, if set, divides the notices further than by the party of their recipient.
+	// causedBy, if set, returns who caused a notice. The result becomes part of addressee.party, so
+	// that notices with different causes are in different lanes.
 	causedBy func(*store.ReadTx, *registry.Notice) string
-	// find lists what is owed now; it is nil where the state machine queues the notices. An occasion
-	// that is still listed after registry.NoticeMemory is mailed again.
+	// find lists the notices that are owed now. It is nil for kinds whose notices the state machine
+	// queues. An occasion that is still listed after registry.NoticeMemory is mailed again.
 	find func(*Sender, *store.ReadTx) []occasion
-	// describe runs just before a notice is sent, and reports false if its reason has gone.
+	// describe returns the content of a notice. It runs just before the notice is sent, and reports
+	// false if the reason for the notice has gone.
 	describe func(*Sender, *store.ReadTx, *registry.Notice) (Item, bool)
 }
 
@@ -60,7 +63,7 @@ func kinds() []kind {
 type addressee struct {
 	Mailbox
 	language string
-	// party is who has chosen the address, or caused the notice.
+	// party is who has chosen the address, or caused the notice. It selects the notice's lane.
 	party string
 }
 
@@ -76,7 +79,8 @@ func (k *kind) addresseeOf(tx *store.ReadTx, n *registry.Notice) (to addressee) 
 			to.Address = c.MailAddress()
 		}
 	case registry.ToContact:
-		if c, found := tx.AddresseeOf(n); found && !tx.IsErased(c.ROID) { // the ticks of an erasure may not have come to the history yet
+		// The ticks of an erasure may not have reached the history yet.
+		if c, found := tx.AddresseeOf(n); found && !tx.IsErased(c.ROID) {
 			to = addresseeOfContact(c)
 			if core.HasWrongEmail(tx, c) {
 				to.Name = ""
@@ -101,7 +105,8 @@ func addresseeOfContact(c *registry.Contact) addressee {
 	return to
 }
 
-// addresseeOfSettings is for a registrar or a member of staff.
+// addresseeOfSettings returns the addressee for a registrar or a member of staff, from their mail
+// settings.
 func addresseeOfSettings(tx *store.ReadTx, recipient registry.Recipient) addressee {
 	kind, id := recipient.Parts()
 	settings := tx.MailSettings(recipient)

@@ -28,15 +28,16 @@ type Transport interface {
 }
 
 type session interface {
-	// begin names the sender of the mail that is sent next. send does so if begin was not called.
-	// After an error the session is lost.
+	// begin tells the relay the sender of the next mail. send does this itself if begin was not
+	// called. After an error the session is unusable.
 	begin(*message) error
 	// send returns a *refusal if only this mail failed. After any other error the session is lost.
 	send(*message) error
 	close()
 }
 
-// Directory gets each mail as a file, and nothing leaves the machine.
+// Directory is a Transport that writes each mail as a file into a directory, so that nothing leaves
+// the machine.
 type Directory string
 
 func (d Directory) String() string { return string(d) }
@@ -64,9 +65,11 @@ type Mailer struct {
 	Console, Portal string
 	// Texts has the words for the states of names. Without it, mail leaves them out.
 	Texts texts.Catalogue
-	// TimeZone is that of mail to the public; nil stands for that of the books.
+	// TimeZone is the time zone for mail to the public. If it is nil, the time zone of the billing
+	// settings is used.
 	TimeZone *time.Location
-	// Interval is how often there is a look for mail to send, and how long a notice waits for others.
+	// Interval is how often the node looks for mail to send, and how long a notice waits for others
+	// that can share its mail.
 	Interval time.Duration
 	Log      *slog.Logger
 
@@ -74,7 +77,7 @@ type Mailer struct {
 	isBroken               atomic.Bool
 }
 
-// Stats are the numbers of a Mailer since the start.
+// Stats are the counters of a Mailer since the node's start.
 type Stats struct {
 	Sent, Deferred, Failed uint64
 	// IsBroken says that the last attempt failed for a reason that holds for all mail.
@@ -94,7 +97,8 @@ func (m *Mailer) broken(err error) error {
 	return err
 }
 
-// deliver sends a mail and counts the result. It returns either a refusal, or the loss of the session.
+// deliver sends a mail and counts the result. It returns a refusal if only this mail failed, and an
+// error if the session was lost.
 func (m *Mailer) deliver(s session, mail *message) (*refusal, error) {
 	err := s.send(mail)
 	refused, isRefused := errors.AsType[*refusal](err)
@@ -118,7 +122,7 @@ func (m *Mailer) deliver(s session, mail *message) (*refusal, error) {
 	return refused, nil
 }
 
-// write fills the template of a kind. The mail has no id yet.
+// write makes a mail by filling in the template of a kind of notice. The mail has no id yet.
 func (m *Mailer) write(t templates, kind, language string, to Mailbox, items []Item) (*message, error) {
 	mail := &message{from: m.From, to: to, date: time.Now()}
 	data := &letter{

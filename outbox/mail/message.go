@@ -19,7 +19,8 @@ import (
 const (
 	// maxHeaderChars bounds a name or a subject.
 	maxHeaderChars = 200
-	// wordBytes fit an encoded word that stays within 76 characters behind "Reply-To: " (RFC 2047 section 2).
+	// wordBytes is the number of bytes in one encoded word. It keeps the line within 76 characters
+	// even after "Reply-To: " (RFC 2047 section 2).
 	wordBytes = 39
 	// base64LineChars is the length of a line of an attachment (RFC 2045 section 6.8).
 	base64LineChars = 76
@@ -42,7 +43,7 @@ type message struct {
 	language      string
 	subject, body string
 	attachments   []Attachment
-	// isAlarm says that it is tried again after any refusal.
+	// isAlarm marks a mail of findings, which is tried again after any refusal.
 	isAlarm bool
 }
 
@@ -100,8 +101,8 @@ func (m Mailbox) domain() string {
 	return domain
 }
 
-// encode writes the mail as RFC 5322 has it. A readable one leaves the text unencoded, which is for
-// files only.
+// encode returns the mail in the format of RFC 5322. With isReadable the body is not encoded, which
+// is only for mail that is written to files.
 func (m *message) encode(isReadable bool) []byte {
 	var out bytes.Buffer
 	header := func(name, value string) { fmt.Fprintf(&out, "%s: %s\r\n", name, value) }

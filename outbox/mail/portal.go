@@ -14,10 +14,11 @@ import (
 	"cadastre/store"
 )
 
-// promptInterval is how often the sender looks for mail that somebody on the site for registrants waits for.
+// promptInterval is how often the sender looks for prompt mail, such as a link that somebody on the
+// site for registrants is waiting for.
 const promptInterval = time.Second
 
-// portalKinds are those of the site for registrants.
+// portalKinds returns the kinds of notice that belong to the site for registrants.
 func portalKinds() []kind {
 	return []kind{
 		{name: registry.NoticeLogin, isAlone: true, isPrompt: true, daily: maxDailyToOthers, describe: describeLogin},
@@ -79,7 +80,7 @@ func kindOfRequest(tx *store.ReadTx, n *registry.Notice) string {
 	return ""
 }
 
-// describeChange tells of a name that may be gone, or have another holder.
+// describeChange describes a change to a name. The name may be gone by now, or have another holder.
 func describeChange(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
 	change, isKnown := registry.ParseSiteChange(n.Key)
 	item := Item{
@@ -132,7 +133,7 @@ func describeRequest(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 	default:
 		d, found := tx.Domain(r.Name)
 		item.State, item.Text, item.Link, item.IsOver = string(r.State), r.Reason, s.Portal, !found || !d.Statuses.Has(registry.StatusPendingCreate)
-		if r.Payment != "" && r.Reason != "" { // its state now follows the money that is to go back
+		if r.Payment != "" && r.Reason != "" { // The request's state now tracks the refund.
 			item.State = string(registry.RequestRefused)
 		}
 		return item, item.State != string(registry.RequestRefundDue)
@@ -143,7 +144,8 @@ func decidesOnRequests(person *registry.Person) bool {
 	return person.Has(registry.SupportRole) && len(person.TLDs) == 0
 }
 
-// findWaitingRequests reads at most house.MaxOpenRequests applications, and fewer requests for erasure of each registrar.
+// findWaitingRequests returns the requests from the site that wait for staff. It reads at most
+// house.MaxOpenRequests applications, and fewer requests for erasure for each registrar.
 func findWaitingRequests(_ *Sender, tx *store.ReadTx) (found []occasion) {
 	staff := slices.DeleteFunc(mailedStaff(tx), func(person *registry.Person) bool { return !decidesOnRequests(person) })
 	if len(staff) == 0 {
@@ -167,7 +169,7 @@ func findWaitingRequests(_ *Sender, tx *store.ReadTx) (found []occasion) {
 	return found
 }
 
-// describeWaitingRequest leaves out who has asked.
+// describeWaitingRequest describes a request that waits for staff, without saying who made it.
 func describeWaitingRequest(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
 	_, name := n.Recipient.Parts()
 	r, found := tx.PortalRequest(n.Subject)

@@ -8,12 +8,12 @@ import (
 const (
 	// maxScannedNotices bounds how far CountRefused looks into a queue, which it does every few seconds.
 	maxScannedNotices = 1000
-	// usualDeferrals is how often a relay may say "later" before that is worth telling.
+	// usualDeferrals is how often a relay may defer a mail before the mail counts as refused.
 	usualDeferrals = 2
 )
 
-// CountRefused counts, among the latest notices, those that the relay does not take for another reason
-// than their address. One that is given up counts until a person retries or drops it.
+// CountRefused counts, among the latest notices, those that the relay refuses for a reason other
+// than their address. A notice that was given up counts until a person retries or drops it.
 func CountRefused(tx *store.ReadTx) (count int) {
 	for _, queue := range []store.NoticeQueue{store.OpenNotices, store.FailedNotices} {
 		scanned := 0

@@ -11,8 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// ofName describes a notice about a domain, as long as its TLD wants it and the recipient holds the name, or
-// held it at the event.
+// ofName builds the describe function for a notice about a domain. The notice is sent only if the
+// TLD mails this kind, and the recipient holds the name or held it at the event.
 func ofName(describe func(*store.ReadTx, *registry.Domain, *Item) bool) func(*Sender, *store.ReadTx, *registry.Notice) (Item, bool) {
 	return func(_ *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
 		d, found := tx.Domain(registry.DomainName(n.Subject))
@@ -36,8 +36,9 @@ func ofName(describe func(*store.ReadTx, *registry.Domain, *Item) bool) func(*Se
 	}
 }
 
-// ofTransfer describes a transfer as its notice has kept it, whatever has become of the name since. A
-// notice that an older release queued has kept nothing, and is described from the present state.
+// ofTransfer builds the describe function for a notice about a transfer. It uses the event stored
+// in the notice, whatever has become of the name since. A notice that an older release queued has
+// no such data, and is described from the present state by present.
 func ofTransfer(present func(*store.ReadTx, *registry.Domain, *Item) bool) func(*Sender, *store.ReadTx, *registry.Notice) (Item, bool) {
 	return func(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
 		if n.Event == nil || n.Event.Gaining == "" {
@@ -76,7 +77,8 @@ func registrarName(tx *store.ReadTx, id registry.RegistrarID) string {
 	return string(id)
 }
 
-// describeExpiry leaves out a name that was renewed meanwhile, and so is beyond the earliest notice.
+// describeExpiry describes a coming expiry. It reports false for a name that was renewed meanwhile,
+// so that its expiry is further off than the earliest notice.
 func describeExpiry(tx *store.ReadTx, d *registry.Domain, item *Item) bool {
 	item.Date = d.ExpiresAt
 	tld, _ := tx.TLD(d.TLD) // ofName has found it

@@ -12,7 +12,7 @@ import (
 // maxDigestLines bounds the messages that a digest lists.
 const maxDigestLines = 200
 
-// mailedRegistrars returns those that have an address and may log in.
+// mailedRegistrars returns the registrars that have a mail address and are not disabled.
 func mailedRegistrars(tx *store.ReadTx) []*registry.Registrar {
 	return slices.DeleteFunc(slices.Clone(tx.Registrars()), func(r *registry.Registrar) bool {
 		return r.State == registry.RegistrarDisabled || r.Email == "" && tx.MailSettings(registry.RegistrarRecipient(r.ID)).Address == ""
@@ -55,7 +55,7 @@ func findDigests(_ *Sender, tx *store.ReadTx) (found []occasion) {
 	return found
 }
 
-// describeDigest lists the messages that wait. It acknowledges none.
+// describeDigest lists the registrar's waiting poll messages. It acknowledges none of them.
 func describeDigest(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
 	_, name := n.Recipient.Parts()
 	id := registry.RegistrarID(name)

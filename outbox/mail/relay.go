@@ -32,7 +32,7 @@ const (
 	// codeBadSyntax and codeNotLocal are about the address, if they answer RCPT.
 	codeBadSyntax = 501
 	codeNotLocal  = 551
-	// firstPermanentCode begins the replies that say not to try again.
+	// firstPermanentCode is the lowest reply code that means not to try again.
 	firstPermanentCode = 500
 )
 
@@ -56,14 +56,15 @@ type refusal struct {
 	code uint32
 	// text may quote the address, so it is never logged or stored.
 	text string
-	// isOfAddress says that no mail can go to the address. Every other refusal may pass.
+	// isOfAddress says that no mail can go to the address. Any other refusal may be temporary.
 	isOfAddress bool
 }
 
 func (r *refusal) Error() string { return r.text }
 
-// refusesAddress reports whether a reply to RCPT is about the recipient's address itself. Relays also
-// answer 550 there for a quota or a sender, so it takes a status of RFC 3463 or RFC 7505 to tell.
+// refusesAddress reports whether a reply to RCPT is about the recipient's address itself. Relays
+// also answer RCPT with 550 for a quota or a sender, so an enhanced status code (RFC 3463, RFC
+// 7505) is needed to tell.
 func refusesAddress(reply *textproto.Error) bool {
 	status, _, _ := strings.Cut(reply.Msg, " ")
 	if reply.Code >= firstPermanentCode && strings.HasPrefix(status, "5.") {
@@ -105,7 +106,7 @@ func (r *Relay) open(ctx context.Context, from Mailbox) (session, error) {
 	}
 	s := &smtpSession{conn: conn}
 	s.release = context.AfterFunc(ctx, func() { time.AfterFunc(stopGrace, func() { _ = conn.Close() }) })
-	_ = conn.SetDeadline(deadline) // fails only if the connection has
+	_ = conn.SetDeadline(deadline) // This fails only if the connection has failed.
 	if err := s.greet(config, r, from.domain()); err != nil {
 		s.drop()
 		return nil, err
@@ -124,11 +125,11 @@ type smtpSession struct {
 	conn    net.Conn
 	client  *smtp.Client
 	release func() bool
-	// isBegun is set between the sender of a mail and its recipient.
+	// isBegun is set between the MAIL FROM and the RCPT TO of a mail.
 	isBegun bool
 }
 
-// greet returns once the connection has TLS, if it is to have it.
+// greet sends EHLO and starts TLS, unless the relay is configured without TLS.
 func (s *smtpSession) greet(config *tls.Config, r *Relay, ownName string) (err error) {
 	conn := s.conn
 	if r.HasImplicitTLS {
@@ -195,7 +196,7 @@ func (s *smtpSession) begin(m *message) error {
 	if s.isBegun || !s.canCarry(m) { // send refuses it
 		return nil
 	}
-	_ = s.conn.SetDeadline(time.Now().Add(mailTimeout)) // fails only if the connection has
+	_ = s.conn.SetDeadline(time.Now().Add(mailTimeout)) // This fails only if the connection has failed.
 	parameter := ""
 	if needsUTF8(m) {
 		parameter = " BODY=8BITMIME SMTPUTF8"

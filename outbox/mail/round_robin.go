@@ -7,19 +7,20 @@ import (
 	"time"
 )
 
-// Links and warnings go before other mail, and those who cause mail take turns. So no registrar, and no
-// visitor of the site, can keep back the mail of others by causing much of it.
+// Mails with links and warnings are sent before other mail, and the parties that cause mail take
+// turns. So no registrar, and no visitor of the site, can delay the mail of others by causing much
+// mail.
 
 const (
-	// bulkOfSession is how many mails of a session are kept for those that are not urgent, so that a
-	// flood of links does not stop them.
+	// bulkOfSession is how many mails of a session are reserved for mail that is not urgent, so
+	// that a flood of links does not stop that mail.
 	bulkOfSession = 5
 	// maxPlanTime is how long mail is sent before the sender looks at what has become due meanwhile.
 	maxPlanTime = time.Minute
 )
 
-// lane is the mail of one kind that one party causes. Each has its own turn, and its own daily bound for
-// each address.
+// lane identifies the mail of one kind that one party causes. Lanes take turns at sending, and each
+// lane has its own daily bound for each address.
 type lane struct{ kind, party string }
 
 // roundRobin remembers in which order the lanes last sent a mail.
@@ -28,8 +29,8 @@ type roundRobin struct {
 	mails int
 }
 
-// order separates the urgent groups from the others. In both lists each lane has its first mail before
-// any has its second, and the lane that has waited longest begins.
+// order separates the urgent groups from the others. In both lists, every lane's first mail comes
+// before any lane's second, and the lane that has waited longest begins.
 func (t *roundRobin) order(groups []*group) (urgent, bulk []*group) {
 	counts := map[lane]int{}
 	all := kinds()
@@ -50,8 +51,9 @@ func (t *roundRobin) order(groups []*group) (urgent, bulk []*group) {
 	return urgent, bulk
 }
 
-// sendRoundRobin sends the groups, one session after another. It stops early, and reports that some are
-// left, once prompt mail was queued after seen or maxPlanTime is over.
+// sendRoundRobin sends the groups, in one relay session after another. It stops early, and reports
+// that some are left, once prompt mail has been queued after the time seen or maxPlanTime has
+// passed.
 func (s *Sender) sendRoundRobin(ctx context.Context, t templates, served *roundRobin, groups []*group, seen time.Time) (areLeft bool, err error) {
 	end := s.now().Add(maxPlanTime)
 	for urgent, bulk := served.order(groups); ; {

@@ -46,8 +46,9 @@ func (c *connection) end() {
 	*c = connection{}
 }
 
-// sendAll sends mails in one session, which is opened for the first that needs it, and again if the
-// relay ends it. Once prompt mail was queued after seen, it leaves out all costly mails but the first.
+// sendAll sends mails in one session. It opens the session for the first mail that needs it, and
+// opens it again if the relay ends it. Once prompt mail has been queued after the time seen, it
+// skips all costly mails but the first.
 func (s *Sender) sendAll(ctx context.Context, t templates, groups []*group, seen time.Time) error {
 	relay := &connection{}
 	hasCostly := false
@@ -82,8 +83,9 @@ func (s *Sender) sendAll(ctx context.Context, t templates, groups []*group, seen
 	return nil
 }
 
-// begin has the relay agree to take a mail. The relay knows nothing of the mail but its sender then, so a
-// failure is that of the session, and counts as no attempt.
+// begin opens a session if necessary, and has the relay accept the mail's sender. The relay knows
+// nothing else of the mail at that point, so a failure is blamed on the session and does not count
+// as an attempt.
 func (s *Sender) begin(ctx context.Context, relay *connection, d *draft, mail *message) error {
 	if relay.session != nil && relay.begin(mail) == nil {
 		return nil
@@ -95,13 +97,15 @@ func (s *Sender) begin(ctx context.Context, relay *connection, d *draft, mail *m
 	}
 	relay.session = opened
 	err = relay.begin(mail)
-	if reply, isReply := errors.AsType[*textproto.Error](err); isReply && reply.Code < firstPermanentCode { // so that the list shows the code
+	// Record the code, so that the list of notices shows it.
+	if reply, isReply := errors.AsType[*textproto.Error](err); isReply && reply.Code < firstPermanentCode {
 		return errors.Join(err, s.propose(ctx, &fsmpb.MailStep{Step: fsmpb.MailStep_LATER, Notices: d.refs, Code: uint32(reply.Code)}))
 	}
 	return err
 }
 
-// draft reads a group again, and leaves out the notices that belong to another by now.
+// draft reads the notices of a group from the state again, and leaves out those that belong to
+// another group by now.
 func (s *Sender) draft(g *group) (*draft, error) {
 	d := &draft{}
 	k := kindNamed(kinds(), g.kind)
@@ -117,7 +121,8 @@ func (s *Sender) draft(g *group) (*draft, error) {
 			if now.groupKey != g.groupKey {
 				continue
 			}
-			if to, _ := n.Recipient.Parts(); to != registry.ToStaff && to != registry.ToRegistrar { // who read UTC in the console and in EPP
+			// Staff and registrars get UTC, as in the console and in EPP.
+			if to, _ := n.Recipient.Parts(); to != registry.ToStaff && to != registry.ToRegistrar {
 				now.item.zone = zone
 			}
 			now.item.mayRepeat = n.QueuedAt.Before(repeatsUntil)
@@ -164,7 +169,8 @@ func (s *Sender) newLink(tx *store.ReadTx, to registry.Recipient, language strin
 	return site + "confirm-email?" + url.Values{"id": {id}, "code": {secret}, "lang": {language}}.Encode(), registry.LinkHash(secret, c.MailAddress())
 }
 
-// prepare returns the mail of a draft, or else what becomes of its notices.
+// prepare returns the mail for a draft. If no mail is to be sent now, it returns instead the step
+// that drops, fails or postpones the draft's notices.
 func (s *Sender) prepare(t templates, g *group, d *draft) (*message, *fsmpb.MailStep) {
 	if g.address == "" {
 		return nil, &fsmpb.MailStep{Step: fsmpb.MailStep_DROP}
@@ -203,10 +209,11 @@ func (s *Sender) prepare(t templates, g *group, d *draft) (*message, *fsmpb.Mail
 	return mail, nil
 }
 
-// send hands a mail to the relay, between the two steps that record it.
+// send hands a mail to the relay. It records one step in the log before that, and another with the
+// result.
 func (s *Sender) send(ctx context.Context, relay *connection, g *group, d *draft, mail *message) error {
 	err := s.propose(ctx, &fsmpb.MailStep{Step: fsmpb.MailStep_BEGIN, Notices: d.refs, MessageId: d.id})
-	if errors.Is(err, registry.CodeConflict) { // the next round sees them as they are
+	if errors.Is(err, registry.CodeConflict) { // The notices have changed, and the next round reads them again.
 		relay.end()
 		return nil
 	}

@@ -21,7 +21,8 @@ const day = 24 * time.Hour
 const (
 	// maxNoticesOfLane bounds the notices of a lane that are grouped at a time: a day's expiries of a large registrar.
 	maxNoticesOfLane = 50_000
-	// maxCostlyOfPlan bounds the notices of a costly kind in one plan, which a login link has to wait for.
+	// maxCostlyOfPlan bounds the notices of a costly kind in one plan, because a login link has to
+	// wait while the plan is made.
 	maxCostlyOfPlan = 200
 	// maxMailsOfSession stays below what relays commonly allow one connection.
 	maxMailsOfSession = 20
@@ -32,7 +33,7 @@ const (
 	proposeTimeout = 5 * time.Second
 )
 
-// Cluster is the way to the log.
+// Cluster gives access to the replicated log.
 type Cluster interface {
 	Propose(context.Context, *fsmpb.Command) (*fsmpb.Result, error)
 	// Linearizable returns once this node's state holds all that was acknowledged anywhere.
@@ -45,7 +46,7 @@ type Sender struct {
 	*Mailer
 	Store   *store.Store
 	Cluster Cluster
-	// Certificates returns when the certificates that registrars use end.
+	// Certificates returns when the certificates that registrars use expire.
 	Certificates func(context.Context) map[registry.RegistrarID]time.Time
 	// MessageText returns the sentence of a poll message.
 	MessageText func(*store.ReadTx, *registry.PollMessage) string
@@ -71,8 +72,8 @@ func (s *Sender) now() time.Time {
 	return s.Now()
 }
 
-// Run sends until ctx ends, or until this node cannot, so that another gets its turn. It is meant for
-// one node at a time.
+// Run sends mail until ctx ends, or until this node cannot send, so that another node gets its
+// turn. It must run on only one node at a time.
 func (s *Sender) Run(ctx context.Context) {
 	s.recent = nil // another node may have sent meanwhile
 	for {
@@ -87,8 +88,9 @@ func (s *Sender) Run(ctx context.Context) {
 	}
 }
 
-// KeepRecording records the results that could not be recorded at once, until ctx ends. It goes on
-// when another node has taken over, which would otherwise send those mails again.
+// KeepRecording keeps trying to record the results that could not be recorded at once, until ctx
+// ends. It goes on after another node has taken over, because that node would otherwise send those
+// mails again.
 func (s *Sender) KeepRecording(ctx context.Context) {
 	for pause.For(ctx, min(s.Interval, proposeTimeout)) == nil {
 		_ = s.record(ctx, nil) // it is tried again
@@ -109,7 +111,8 @@ func (s *Sender) record(ctx context.Context, step *fsmpb.MailStep) error {
 	return nil
 }
 
-// propose is not cut short by the end of ctx, so that a node that stops still records its last mail.
+// propose commits a step. It ignores the cancellation of ctx, so that a stopping node still records
+// its last mail.
 func (s *Sender) propose(ctx context.Context, step *fsmpb.MailStep) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), proposeTimeout)
 	defer cancel()
@@ -234,21 +237,23 @@ type counter struct {
 	address string
 }
 
-// groupKey is what the notices of one mail have in common. Those that were tried before stay together.
+// groupKey is what the notices of one mail have in common. It includes the message id, so notices
+// that were tried together stay together.
 type groupKey struct {
 	counter
 	language, messageID string
-	// alone is the recipient and key of a notice that shares its mail with none.
+	// alone is the recipient and key of a notice that must have a mail of its own, and otherwise
+	// empty.
 	alone string
 }
 
-// group is the notices of one mail.
+// group is the set of notices that go into one mail.
 type group struct {
 	groupKey
 	notices []*registry.Notice
 	// turn is the number of groups of its lane that go before it.
 	turn int
-	// isCostly is that of its kind.
+	// isCostly is copied from the kind of the notices.
 	isCostly bool
 }
 
@@ -259,7 +264,8 @@ type described struct {
 	to   Mailbox
 }
 
-// describe returns nothing but the kind for a notice whose reason or address has gone.
+// describe collects what the mail of a notice needs. If the notice's reason or address has gone,
+// the result has only the kind set.
 func (s *Sender) describe(tx *store.ReadTx, k *kind, n *registry.Notice, to addressee) described {
 	item, isOwed := k.describe(s, tx, n)
 	if to.Address = cmp.Or(item.address, to.Address); !isOwed || to.Address == "" {
@@ -279,7 +285,8 @@ func kindNamed(all []kind, name string) *kind {
 	return nil
 }
 
-// dueGroups returns the mails whose first notice has waited for others long enough, the oldest first.
+// dueGroups returns the mails that are due, oldest first. A mail is due when its first notice has
+// waited long enough for others to join it.
 func (s *Sender) dueGroups(tx *store.ReadTx) (groups []*group) {
 	now := s.now()
 	all := kinds()
@@ -304,7 +311,8 @@ func (s *Sender) dueGroups(tx *store.ReadTx) (groups []*group) {
 		}
 		key := s.describe(tx, k, n, to).groupKey
 		if g := open[key]; g == nil || len(g.notices) == fsmmail.MaxNoticesOfStep {
-			if now.Sub(n.At) < s.Interval && !k.isPrompt && n.Code == 0 { // one that the relay put off has waited before
+			// A notice that the relay has deferred has already waited.
+			if now.Sub(n.At) < s.Interval && !k.isPrompt && n.Code == 0 {
 				return true
 			}
 			open[key] = &group{groupKey: key, isCostly: k.isCostly}

@@ -65,7 +65,8 @@ func sideOfProposal(tx *store.ReadTx, n *registry.Notice) string {
 	return registry.ToStaff
 }
 
-// describeApproval leaves out the reason and the object, which may be personal or secret.
+// describeApproval describes a proposal that waits for approval. It leaves out the reason and the
+// object, which may be personal or secret.
 func describeApproval(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
 	_, name := n.Recipient.Parts()
 	number, _ := strconv.ParseUint(n.Subject, 10, 64) // no proposal has the number 0
@@ -85,8 +86,9 @@ func isOverdueFor(tx *store.ReadTx, c *store.CaseFile, person *registry.Person) 
 		person.Has(registry.SupportRole) && core.SeesCase(tx, person.Name, person.TLDs, c)
 }
 
-// findOverdueCases has to read the closed cases too, which are kept for good. So it searches only
-// once in caseSearchInterval, and when a case that it has seen falls due.
+// findOverdueCases returns the cases whose review is overdue. It has to read the closed cases too,
+// which are kept forever. So it searches only once in caseSearchInterval, and when a case that it
+// has seen falls due.
 func findOverdueCases(s *Sender, tx *store.ReadTx) (found []occasion) {
 	staff := mailedStaff(tx)
 	now := tx.Now()
@@ -118,7 +120,7 @@ func describeCase(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) 
 	return Item{Name: c.ID, Date: c.ReviewAt, Link: s.page("cases", c.ID)}, true
 }
 
-// page returns the address of an object in the console, "" if the console's is unknown.
+// page returns the URL of an object in the console, or "" if the console's URL is unknown.
 func (s *Sender) page(list, id string) string {
 	if s.Console == "" {
 		return ""
