@@ -24,17 +24,18 @@ const (
 	noticeTimeout = 30 * time.Second
 )
 
-// Night plays one trouble after the other on a cluster from StartManual, while a registrar works.
+// Night plays one operational failure after the other on a cluster from StartManual, while a
+// registrar keeps working.
 type Night struct {
 	Cluster *Cluster
 	Out     io.Writer
-	// Only names steps by a part of their names; "": all.
+	// Only selects the steps whose names contain it. If it is empty, all steps are played.
 	Only string
 
 	registrar *load.Registrar
 }
 
-// nightStep returns what it measured, also when it fails.
+// nightStep is one step of a Night. play returns what it measured, even when it fails.
 type nightStep struct {
 	name string
 	play func(ctx context.Context) (stats string, err error)
@@ -94,7 +95,8 @@ func (n *Night) operate(ctx context.Context, args ...string) (string, error) {
 	return n.Cluster.Run(ctx, append(args, "--dev", n.Cluster.cfg.Dir)...)
 }
 
-// within measures the gaps of an event, which may cost as much.
+// within runs event while a registrar writes, and returns an error if the longest gap between two
+// acknowledged writes exceeds limit. The string describes the measurement.
 func (n *Night) within(ctx context.Context, limit time.Duration, event func(ctx context.Context) error) (string, error) {
 	g, err := n.Cluster.measure(ctx, n.registrar, event)
 	if err != nil {
@@ -112,7 +114,8 @@ func (n *Night) leader(ctx context.Context) (string, error) {
 	return n.Cluster.Leader(ctx, noticeTimeout, "")
 }
 
-// restart stops a node in order and starts it again, and waits until it is ready.
+// restart stops a node with SIGTERM, starts it again, and waits until it is ready. stopped is how
+// long the node took to stop.
 func (n *Night) restart(ctx context.Context, id string) (stopped time.Duration, err error) {
 	if stopped, err = n.stop(id); err != nil {
 		return stopped, err
@@ -172,7 +175,7 @@ func (n *Night) upgrade(ctx context.Context) (string, error) {
 	return fmt.Sprintf("%s, slowest stop %.1f s", stats, slowest.Seconds()), err
 }
 
-// ready: what says that it is ready takes logins and leadership at once.
+// ready checks that a node which says that it is ready accepts logins and the leadership at once.
 func (n *Night) ready(ctx context.Context) (string, error) {
 	leader, err := n.leader(ctx)
 	if err != nil {

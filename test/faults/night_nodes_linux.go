@@ -28,7 +28,8 @@ type nightMember struct {
 	Votes, Reachable           bool
 }
 
-// members asks a node; "" is the first that answers.
+// members asks the node with the id for the cluster's members. If id is "", it asks the first node
+// that answers.
 func (n *Night) members(ctx context.Context, id string) ([]nightMember, error) {
 	out, err := n.operate(ctx, "cluster", "members", "--json", "--node", id)
 	if err != nil {
@@ -41,7 +42,8 @@ func (n *Night) members(ctx context.Context, id string) ([]nightMember, error) {
 	return answer.Members, nil
 }
 
-// gossip: the manual's configuration names no seeds, and all hear of each other.
+// gossip checks that all nodes hear of each other, although the manual's configuration names no
+// seeds.
 func (n *Night) gossip(ctx context.Context) (string, error) {
 	start := time.Now()
 	err := eventually(ctx, noticeTimeout, "all nodes hear of all", func(ctx context.Context) error {
@@ -61,7 +63,8 @@ func (n *Night) gossip(ctx context.Context) (string, error) {
 	return fmt.Sprintf("all hear of all after %.1f s", time.Since(start).Seconds()), err
 }
 
-// wrongGossipKey gives one node another key: it takes the leader's.
+// wrongGossipKey gives one node another gossip key, and checks that the node adopts the leader's
+// key.
 func (n *Night) wrongGossipKey(ctx context.Context) (string, error) {
 	leader, err := n.leader(ctx)
 	if err != nil {
@@ -83,7 +86,8 @@ func (n *Night) wrongGossipKey(ctx context.Context) (string, error) {
 	}
 	start := time.Now()
 	err = eventually(ctx, noticeTimeout, "the node has the leader's key", func(context.Context) error {
-		if now, err := os.ReadFile(file); err != nil || !strings.HasPrefix(string(now), strings.TrimSpace(string(right))) { // the first one encrypts
+		// the first key in the file is the one that encrypts
+		if now, err := os.ReadFile(file); err != nil || !strings.HasPrefix(string(now), strings.TrimSpace(string(right))) {
 			return errors.Join(errors.New("it has another"), err)
 		}
 		return nil
@@ -95,7 +99,8 @@ func (n *Night) wrongGossipKey(ctx context.Context) (string, error) {
 	return fmt.Sprintf("%s took the leader's after %.1f s", id, took.Seconds()), err
 }
 
-// hangup changes the log's level, and then gives the node a file that no node would start with.
+// hangup has a node reload its configuration on SIGHUP: first with another log level, and then with
+// a file that no node would start with.
 func (n *Night) hangup(ctx context.Context) (string, error) {
 	node := n.Cluster.info.Nodes[1]
 	text, err := os.ReadFile(node.Config)

@@ -60,7 +60,8 @@ func (n *Night) sealKeys(ctx context.Context) (string, error) {
 	return fmt.Sprintf("refused without keys; with them the zone was signed after %.1f s", time.Since(start).Seconds()), err
 }
 
-// rotate replaces the authority. Who has the old files goes on until the second run.
+// rotate replaces the certificate authority. Whoever has the old files can go on using them until
+// "ca rotate --finish".
 func (n *Night) rotate(ctx context.Context) (string, error) {
 	c := n.Cluster
 	if out, err := exec.CommandContext(ctx, "cp", "-a", c.path("alice"), c.path("alice-old")).CombinedOutput(); err != nil {
@@ -114,7 +115,8 @@ func (n *Night) rotate(ctx context.Context) (string, error) {
 	return stats, err
 }
 
-// expired lets a node's certificate expire: the others say so, and a new one is enough.
+// expired lets a node's certificate expire. It checks that the other nodes report this, and that a
+// new certificate is enough to recover.
 func (n *Night) expired(ctx context.Context) (string, error) {
 	c := n.Cluster
 	leader, err := n.leader(ctx)
@@ -150,7 +152,7 @@ func (n *Night) expired(ctx context.Context) (string, error) {
 	return fmt.Sprintf("%s, well %.1f s after a new one, without a restart", stats, time.Since(renewed).Seconds()), err
 }
 
-// status: after the night the cluster is well, and says so.
+// status checks that the cluster is healthy after the night, and says so.
 func (n *Night) status(ctx context.Context) (string, error) {
 	err := eventually(ctx, noticeTimeout, "no member has a problem", func(ctx context.Context) error {
 		members, err := n.members(ctx, "")

@@ -24,8 +24,8 @@ const (
 
 var errWrongAnswer = errors.New("wrong answer")
 
-// keepResolving asks the nodes in turn for a name that all of them serve and for one that does not
-// exist. stop returns the number of questions and the first failure.
+// keepResolving asks the nodes alternately for name, which all of them serve, and for a name that
+// does not exist. stop ends the questions, and returns their number and the first failure.
 func keepResolving(nodes []devcluster.Node, name string) (stop func() (int, error)) {
 	var questions errgroup.Group
 	stopped := make(chan struct{})

@@ -26,8 +26,8 @@ const (
 )
 
 // router carries IP packets between the TUN devices of the nodes, and delays and drops them. The
-// nodes' TCP is the kernel's, with its handshakes, slow start and retransmissions. It does what
-// netem does, which many kernels of virtual machines lack.
+// nodes use the kernel's TCP, with its handshakes, slow start and retransmissions. The router does
+// the job of netem, which many kernels of virtual machines lack.
 type router struct {
 	layout Layout
 	loss   float64
@@ -108,7 +108,8 @@ func (r *router) setCut(from, to string, isCut bool) {
 	r.lines[[2]string{from, to}].isCut = isCut
 }
 
-// run waits with ppoll, since Go's timers may be a millisecond late.
+// run forwards packets until the router is closed. It waits with ppoll, since Go's timers may be a
+// millisecond late.
 func (r *router) run() {
 	defer close(r.ended)
 	buffer := make([]byte, maxPacketBytes)
@@ -168,7 +169,8 @@ func (l *line) accept(data []byte, now time.Time) {
 	l.packets = append(l.packets, packet{l.freeAt.Add(l.delay), bytes.Clone(data)})
 }
 
-// deliver hands over the packets that are due, and returns when the next one is.
+// deliver hands over the packets that are due. It returns when the next packet is due, but no later
+// than routerIdleWait from now.
 func (r *router) deliver() time.Time {
 	now := time.Now()
 	next := now.Add(routerIdleWait)

@@ -20,8 +20,8 @@ const (
 	throttleInterval = 10 * time.Millisecond
 	// throttleDivisor gives a throttled node a tenth of a core.
 	throttleDivisor = 10
-	// slowAfterSync is how long a disk stays slow after a delayed sync has returned, so that the node
-	// meets the next one while it recovers.
+	// slowAfterSync is how long a disk stays slow after a delayed sync has returned, so that the
+	// node meets the next slow sync while it recovers.
 	slowAfterSync = 6 * time.Second
 )
 
@@ -32,8 +32,8 @@ func (c *Cluster) pid(id string) int {
 	return p.command.Process.Pid
 }
 
-// delaySyncs holds back each sync of the node, and returns a little after the first has finished.
-// Unlike on a frozen file system, other writes go on.
+// delaySyncs delays each sync of the node, and returns slowAfterSync after the first delayed sync
+// has finished. Unlike on a frozen file system, other writes go on.
 func (c *Cluster) delaySyncs(ctx context.Context, id string, delay time.Duration) (err error) {
 	if err := requireTools("strace"); err != nil {
 		return err
@@ -68,8 +68,8 @@ func (c *Cluster) delaySyncs(ctx context.Context, id string, delay time.Duration
 	return pause.For(ctx, slowAfterSync)
 }
 
-// throttle stops the node whenever it has used more than its share of a core, until ctx ends. That
-// is what a control group does, but it needs no rights to those of the machine.
+// throttle stops the node whenever it has used more than its share of a core, until ctx ends. A
+// control group would do the same, but would need rights to the machine's control groups.
 func (c *Cluster) throttle(ctx context.Context, id string) error {
 	pid := c.pid(id)
 	since := time.Now()

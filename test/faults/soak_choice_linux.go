@@ -7,13 +7,14 @@ import (
 	"strings"
 )
 
-// soleFault has a round to itself.
+// soleFault is a fault that is played alone in its round.
 type soleFault struct {
 	name string
 	play func(ctx context.Context) error
-	// every is in how many rounds it comes once, on average. Those that take minutes are rare.
+	// every says that the fault comes once in so many rounds, on average. Faults that take minutes
+	// are rare.
 	every int
-	// needsUpgrade is set if earlier releases do not survive it.
+	// needsUpgrade is set if earlier releases do not survive the fault.
 	needsUpgrade bool
 }
 
@@ -56,7 +57,8 @@ func (s *Soak) CheckFaults() error {
 	return nil
 }
 
-// choose returns the fault that has the round to itself, or else those that the round may mix.
+// choose returns either a fault that is played alone in the round, or the faults that the round may
+// mix.
 func (s *Soak) choose(round int) (*soleFault, []fault) {
 	chosen := s.Faults
 	if round <= len(chosen) {

@@ -16,22 +16,25 @@ import (
 )
 
 const (
-	// The delay of syncs reaches from a short hiccup of shared storage to a long failover.
+	// The delay of syncs ranges from a short hiccup of shared storage to a long failover.
 	minSyncDelay, maxSyncDelay = 5 * time.Second, 90 * time.Second
 	// waveNames is how many names a registry of ten million renews in four hours.
 	waveNames = 10_000_000 * 4 / (365 * 24)
-	// waveLead is the time for importing them before they expire.
+	// waveLead is the time allowed for importing the names of a wave before they expire.
 	waveLead = 30 * time.Second
-	// waveRegistrar pays for them, so that the other account has nothing but the soak's creates.
+	// waveRegistrar pays for the names of a wave, so that the other registrar's account has nothing
+	// but the soak's creates.
 	waveRegistrar = "registrar-wave"
-	// backlogTimeout bounds working off a wave with a tenth of a core, beside the load.
+	// backlogTimeout bounds the time to work off a wave with a tenth of a core, while the load goes
+	// on.
 	backlogTimeout = 10 * time.Minute
-	// backlogPoll leaves a slow node's time to its backlog.
+	// backlogPoll is the pause between two queries to a slow node, which leaves the node's time to
+	// its backlog.
 	backlogPoll = 3 * time.Second
 )
 
-// withResolver plays a fault that DNS must outlast, and from which the cluster must recover by
-// itself, on one node or on all.
+// withResolver returns a function that plays a fault on one node or, if isEverywhere is true, on
+// all. DNS must keep answering during the fault, and the cluster must recover from it by itself.
 func (s *Soak) withResolver(play func(ctx context.Context, ids []string) error, isEverywhere bool) func(context.Context) error {
 	return func(ctx context.Context) error {
 		ids := s.Cluster.Others("", true)
@@ -84,9 +87,10 @@ func (s *Soak) slowSyncs(ctx context.Context, ids []string) error {
 	return delays.Wait()
 }
 
-// slowAndBehind has the nodes work off a wave of new names and their automatic renewals with a tenth
-// of a core each. A single node misses all of it and finds it in the log. A majority cannot be behind
-// the log, so if all are slow, one misses the names, and the renewals fall due when it returns.
+// slowAndBehind has the nodes work off a wave of new names and their automatic renewals, with a
+// tenth of a core each. If only one node is slow, it misses the whole wave and finds it in the log.
+// A majority cannot be behind the log, so if all nodes are slow, one node misses only the names,
+// and the renewals fall due when that node returns.
 func (s *Soak) slowAndBehind(ctx context.Context, ids []string) error {
 	c, absent := s.Cluster, ids[s.random.IntN(len(ids))]
 	if err := c.CutBoth(absent, c.Others(absent, true)...); err != nil {
@@ -120,7 +124,8 @@ func (s *Soak) slowAndBehind(ctx context.Context, ids []string) error {
 	return errors.Join(throttles.Wait(), err)
 }
 
-// wave is many names that expire together. The one in last does so a second later.
+// wave is a large number of names that expire together. The name in last expires a second later
+// than the others.
 type wave struct {
 	expires time.Time
 	last    string

@@ -1,4 +1,5 @@
-// Package filled fills structs for tests that no field of theirs is lost on the way somewhere.
+// Package filled fills all fields of a struct, for tests which check that no field is lost when the
+// struct is stored or converted.
 package filled
 
 import (
@@ -10,8 +11,8 @@ import (
 	"cadastre/registry/money"
 )
 
-// Fill sets what the pointer leads to, and everything in it that is exported, to something else
-// than zero, each part to something of its own.
+// Fill sets the value that the pointer leads to, and everything exported within it, to non-zero
+// values. Each part gets a value of its own.
 func Fill(pointer any) {
 	n := 0
 	fill(reflect.ValueOf(pointer).Elem(), &n)

@@ -1,7 +1,8 @@
-// Package freeport gives a test an address for a server that listens later, or again after a restart.
+// Package freeport gives a test an address for a server that listens later, or again after a
+// restart.
 //
-// A port that the kernel has chosen does not do for that: once it is closed, the kernel may give it to
-// any other listener or connection.
+// A port that the kernel has chosen is not suitable for that: once it is closed, the kernel may
+// give it to any other listener or connection.
 package freeport
 
 import (

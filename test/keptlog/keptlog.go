@@ -1,5 +1,6 @@
-// Package keptlog writes and reads logs of a release: the entries that its tests applied and the
-// state hash after each. Replaying them shows that a later program comes to the same states.
+// Package keptlog writes and reads the logs of a release: the entries that the release's tests
+// applied, and the state hash after each. Replaying them shows that a later program arrives at the
+// same states.
 package keptlog
 
 import (
@@ -20,22 +21,24 @@ const FileName = "log.jsonl.gz"
 // Pattern matches the logs in the directory of a release.
 const Pattern = "*.jsonl.gz"
 
-// fullFileBytes is how far Pack fills a file. With what the compressor still holds, it stays below 1 MB.
+// fullFileBytes is how far Pack fills a file. Even with the data that the compressor still holds,
+// the file stays below 1 MB.
 const fullFileBytes = 850 << 10
 
-// maxLineBytes is above any entry: the leader packs at most 256 KiB into one, in base64 a third
-// more.
+// maxLineBytes is larger than the line of any entry. The leader packs at most 256 KiB into an
+// entry, and base64 adds a third.
 const maxLineBytes = 1 << 20
 
 // Entry is one entry of a log.
 type Entry struct {
 	Index uint64 `json:"i"`
 	Data  []byte `json:"data"`
-	// Hash is the beginning of the state hash after the entry, of HashBytes.
+	// Hash is the first HashBytes bytes of the state hash after the entry.
 	Hash []byte `json:"hash"`
 }
 
-// HashBytes is how much of each state hash is kept: random bytes do not get smaller by packing.
+// HashBytes is how much of each state hash is kept. Hashes are cut short because random bytes do
+// not compress.
 const HashBytes = 8
 
 // History is the log of one state, from its first entry on.
@@ -54,8 +57,8 @@ type line struct {
 	*Entry
 }
 
-// Append adds the history to the log in the directory. Each is a gzip member of its own, written at
-// once, so that tests may append side by side.
+// Append adds the history to the log in the directory. Each history is a gzip member of its own and
+// is written in a single call, so that tests may append concurrently.
 func (h *History) Append(dir string) error {
 	if len(h.Entries) < 2 { // a state that only raised its level
 		return nil

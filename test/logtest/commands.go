@@ -42,7 +42,8 @@ func Parse(actor, members string) (*fsmpb.Command, error) {
 	return c, nil
 }
 
-// Build makes a command with exactly the fields of a format, which is JSON without the outer braces.
+// Build makes a command with exactly the given fields. fields is a format string for args that
+// gives JSON without the outer braces.
 func (r *Registry) Build(actor, verb, fields string, args ...any) *fsmpb.Command {
 	r.T.Helper()
 	c, err := Parse(actor, fmt.Sprintf("%q: {%s}", verb, fmt.Sprintf(fields, args...)))
@@ -62,13 +63,14 @@ func (r *Registry) Send(actor, verb, fields string, args ...any) error {
 	return fsm.ResultError(r.Apply(r.Build(actor, verb, fields, args...))[0])
 }
 
-// Command reads "ACTOR VERB JSON", and adds what a front end would.
+// Command parses a line of the form "ACTOR VERB JSON", and adds what a front end would add to the
+// command, such as a ROID.
 func (r *Registry) Command(line string) *fsmpb.Command {
 	r.T.Helper()
 	words := strings.SplitN(line, " ", 3)
 	c, err := Parse(words[0], fmt.Sprintf("%q: %s", words[1], words[2]))
 	Check(r.T, err)
-	roid := fmt.Sprint("X", r.made.Add(1)) // which the node that takes a command would choose
+	roid := fmt.Sprint("X", r.made.Add(1)) // normally chosen by the node that accepts the command
 	if create := c.GetDomainCreate(); create != nil {
 		create.Roid = roid
 	} else if create := c.GetContactCreate(); create != nil {

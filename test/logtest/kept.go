@@ -9,8 +9,8 @@ import (
 	"cadastre/test/keptlog"
 )
 
-// maxKeptBytes bounds the entries of a history that is kept. Longer ones repeat a few commands, and
-// would fill the repository.
+// maxKeptBytes bounds the total size of the entries of a history that is kept. Longer histories
+// repeat a few commands, and would fill the repository.
 const maxKeptBytes = 128 << 10
 
 // startRecording has the log written when the test ends, if `make upgrade-data` asks for that.

@@ -46,7 +46,8 @@ type settings struct {
 // Option changes how a registry begins.
 type Option func(*settings)
 
-// Level chooses a feature level other than the latest. With 0, an Empty registry gets no entry at all.
+// Level chooses a feature level other than the latest. With level 0, an Empty registry starts
+// without any log entry.
 func Level(level uint32) Option { return func(s *settings) { s.level = level } }
 
 // At stops the clock at the instant, until the test moves it.
@@ -58,7 +59,7 @@ func Empty() Option { return func(s *settings) { s.isEmpty = true } }
 // InDir keeps the store in a directory, which may already have a state.
 func InDir(dir string) Option { return func(s *settings) { s.dir = dir } }
 
-// Check ends the test if there is an error.
+// Check fails the test at once if err is not nil.
 func Check(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
@@ -152,13 +153,13 @@ func (r *Registry) MustApply(commands ...*fsmpb.Command) (last *fsmpb.Result) {
 	return last
 }
 
-// Index returns that of the last entry.
+// Index returns the index of the last log entry that was applied.
 func (r *Registry) Index() (index uint64) {
 	r.View(func(tx *store.ReadTx) { index, _ = tx.Applied() })
 	return index
 }
 
-// Pass moves the clock, and does what falls due.
+// Pass advances the clock by d, and applies three ticks, which do what falls due.
 func (r *Registry) Pass(d time.Duration) {
 	r.T.Helper()
 	r.mu.Lock()

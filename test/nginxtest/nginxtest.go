@@ -26,12 +26,12 @@ import (
 
 const (
 	program = "/usr/sbin/nginx"
-	// manualPage has the example, from the root of the repository.
+	// manualPage is the page with the example, as a path from the root of the repository.
 	manualPage = "docs/reference/cluster.md"
 )
 
-// frame is what Debian's nginx.conf has around the example. One process stays in the foreground, and
-// writes only below its prefix.
+// frame is the part of Debian's nginx.conf that surrounds the example. It makes nginx run as one
+// process in the foreground, and write only below its prefix.
 const frame = `daemon off;
 master_process off;
 pid nginx.pid;
@@ -100,7 +100,8 @@ func check(t testing.TB, err error) {
 	}
 }
 
-// example returns the manual's configuration with the replacements, each of which must be needed.
+// example returns the manual's configuration with the replacements applied. It fails the test if a
+// text to be replaced is missing.
 func example(t testing.TB, replacements map[string]string) string {
 	t.Helper()
 	dir, err := os.Getwd()
@@ -122,7 +123,8 @@ func example(t testing.TB, replacements map[string]string) string {
 	return config
 }
 
-// writeCertificate uses ECDSA, because browsers take no Ed25519.
+// writeCertificate writes a self-signed certificate and its key. It uses ECDSA, because browsers do
+// not accept Ed25519.
 func writeCertificate(certificateFile, keyFile string) error {
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {

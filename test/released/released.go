@@ -1,5 +1,5 @@
-// Package released compares the program with lists of what programs, scripts and dashboards may
-// rely on, because a release had it. Tests use it.
+// Package released lets tests compare the program with lists of what earlier releases had. Other
+// people's programs, scripts and dashboards may rely on everything in those lists.
 package released
 
 import (
@@ -9,12 +9,12 @@ import (
 	"testing"
 )
 
-// KeepVariable is set by `make keep-released`, which adds to the lists what the program at that
-// path has.
+// KeepVariable is the environment variable that `make keep-released` sets to the path of a program.
+// The tests then add what that program has to the lists.
 const KeepVariable = "CADASTRE_KEEP_RELEASED"
 
-// Require compares what the program has with the list in a file. What was released stays; additions
-// are free.
+// Require fails the test if present, which is what the program has, lacks a line of the list in the
+// file at path. What was released must stay, while additions are allowed.
 func Require(t *testing.T, path string, present []string) {
 	t.Helper()
 	text, err := os.ReadFile(path)
