@@ -25,7 +25,7 @@ func DelegationOf(objects Objects, domain *registry.Domain) *registry.Delegation
 }
 
 // Glue returns the addresses that the registry has for a name server: those of the host object, or
-// those that the domain above it gives.
+// else those that the domain above the server gives in a host attribute.
 func Glue(objects Objects, server registry.DomainName) []netip.Addr {
 	if host, found := objects.Host(server); found && len(host.Addresses) > 0 {
 		return host.Addresses

@@ -20,8 +20,8 @@ const (
 	dnsPort      = 53
 )
 
-// dsyncRecords returns those at owner. They have no wildcard, so a sender finds them with its
-// second query (RFC 9859 section 4.1).
+// dsyncRecords returns the DSYNC records at owner. They have no wildcard, so a sender finds them
+// with its second query (RFC 9859 section 4.1).
 func dsyncRecords(tld *registry.TLD, owner registry.DomainName) (rrs []dns.RR) {
 	a := &tld.Policy.Automation
 	if !a.DSYNC || owner != policy.NotifyName(tld.Name) {

@@ -9,7 +9,8 @@ import (
 	"cadastre/registry/policy"
 )
 
-// tldAt returns the TLD served here that the zone delegates at owner, nil if there is none.
+// tldAt returns the TLD that this registry serves and that the zone of tld delegates at owner, such
+// as co.example in example. It returns nil if there is none.
 func tldAt(objects Objects, tld *registry.TLD, owner registry.DomainName) *registry.TLD {
 	for _, other := range objects.TLDs() {
 		if other.Name == owner && owner.Parent() == tld.Name {
@@ -19,16 +20,17 @@ func tldAt(objects Objects, tld *registry.TLD, owner registry.DomainName) *regis
 	return nil
 }
 
-// liesInTLDBelow reports whether owner is a TLD served here, or lies in one, that the zone
-// delegates.
+// liesInTLDBelow reports whether owner is, or lies in, a TLD that this registry serves and that the
+// zone of tld delegates.
 func liesInTLDBelow(objects Objects, tld *registry.TLD, owner registry.DomainName) bool {
 	return slices.ContainsFunc(objects.TLDs(), func(other *registry.TLD) bool {
 		return other.Name.Parent() == tld.Name && (owner == other.Name || owner.IsBelow(other.Name))
 	})
 }
 
-// tldDelegation returns the NS and DS records of a TLD in the zone above. Its DS records have no
-// longer TTL than its keys wait for, nor than those of this zone.
+// tldDelegation returns the NS and DS records of the TLD child in the zone of its parent tld. The
+// TTL of the DS records is no longer than the DS TTL that the child's keys wait for, and no longer
+// than that of the parent zone's other DS records.
 func tldDelegation(objects Objects, tld, child *registry.TLD) []dns.RR {
 	rrs := nsRecords(child.Name, serverNames(child), policy.TTLSeconds(tld, nil, registry.RecordNS))
 	ttlSeconds := min(policy.TTLSeconds(tld, nil, registry.RecordDS), uint32(policy.DSTTL(child).Seconds()))

@@ -29,8 +29,9 @@ func OwnNames(tld *registry.TLD) (names []registry.DomainName) {
 	return names
 }
 
-// ownRecords returns the records of the policy at owner, by type and content. With hasAddresses,
-// owner is a name server, whose addresses take the place of those in the policy.
+// ownRecords returns the records that the TLD's policy puts at owner, sorted by type and content.
+// If hasAddresses is true, owner is a name server, and the addresses in the policy are left out in
+// favour of the server's own.
 func ownRecords(tld *registry.TLD, owner registry.DomainName, hasAddresses bool) []dns.RR {
 	var rrs []dns.RR
 	var addresses []netip.Addr
@@ -40,7 +41,7 @@ func ownRecords(tld *registry.TLD, owner registry.DomainName, hasAddresses bool)
 		}
 		data, err := policy.ParseRecordData(r.Type, r.Data)
 		switch {
-		case err != nil: // policy.CheckPolicy lets none in
+		case err != nil: // policy.CheckPolicy refuses such records
 		case data.Address.IsValid():
 			addresses = append(addresses, data.Address)
 		default:

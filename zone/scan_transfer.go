@@ -12,7 +12,8 @@ import (
 // lineStartBytes has room for the longest name, a TTL, a class and a type.
 const lineStartBytes = 320
 
-// transfer is what is known about a file that dig or kdig printed.
+// transfer is what is known about a zone file that may be the output of a zone transfer by dig or
+// kdig.
 type transfer struct {
 	isTransfer, isComplete bool
 	// isCut is set if the file ends within the brackets of a TSIG record.
@@ -20,8 +21,8 @@ type transfer struct {
 	records int
 }
 
-// beginLine looks at the next line before the parser does. It passes over the TSIG record that dig
-// prints after each message of a signed transfer, which has no form in master files.
+// beginLine looks at the next line before the parser does. It skips the TSIG record that dig prints
+// after each message of a signed transfer, because a TSIG record is not valid in a master file.
 func (l *lineReader) beginLine() {
 	start, _ := l.from.Peek(lineStartBytes) // a failure shows when it is read
 	start, _, _ = bytes.Cut(start, []byte("\n"))
@@ -58,7 +59,8 @@ func (l *lineReader) skipRecord() {
 	}
 }
 
-// noteRecord follows the records: a transfer ends with the SOA record with which it began.
+// noteRecord counts a record and updates isComplete. A complete transfer ends with the SOA record
+// with which it began.
 func (t *transfer) noteRecord(rr dns.RR) {
 	t.records++
 	t.isComplete = t.records > 1 && rr.Header().Rrtype == dns.TypeSOA

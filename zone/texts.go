@@ -8,8 +8,8 @@ import (
 	"github.com/miekg/dns"
 )
 
-// Texts writes records for people, in one order: type and content, without signatures, TTLs and the
-// proof of absence.
+// Texts formats records for people, as type and content, and sorts them. It leaves out signatures,
+// TTLs and NSEC records.
 func Texts(rrs []dns.RR) (texts []string) {
 	for _, rr := range rrs {
 		if t := rr.Header().Rrtype; t != dns.TypeRRSIG && t != dns.TypeNSEC {

@@ -12,12 +12,12 @@ import (
 	"cadastre/registry/idn/unicode15"
 )
 
-// ParseDS reads the DS records of a domain as people paste them: as a zone file has them, or only
-// their data. Each text has one record or more, and a record that comes twice counts once. The domain
-// is empty if the records are for several.
+// ParseDS reads the DS records of a domain as people paste them: either as a zone file has them, or
+// only their data. Each text has one record or more, and a record that comes twice counts once.
+// domain is empty if the records are meant for several domains.
 //
-// The error is a *registry.Error. If a record names another domain, its code is
-// CodeParameterPolicy and its value that name. Otherwise its value is the record that is wrong.
+// The error is a *registry.Error. If a record names another domain, the error's code is
+// CodeParameterPolicy and its value is that name. Otherwise its value is the record that is wrong.
 func ParseDS(domain registry.DomainName, texts ...string) ([]registry.DelegationSigner, error) {
 	const want = "a DS record is a key tag, an algorithm, a digest type and a digest, such as 12345 13 2 49FD46E6…"
 	return parseTyped(domain, texts, "DS", want, func(rr *dns.DS) (registry.DelegationSigner, bool) {
@@ -92,8 +92,9 @@ func openParentheses(words []string) (open int) {
 	return open
 }
 
-// cutOwner divides a record into its name, which may be missing, and what a zone file has behind a
-// name. Pasted text has lost the indentation by which a zone file shows that the name is missing.
+// cutOwner splits the words of a record into the owner name, which may be missing, and the rest as
+// a zone file has it after the name. Pasted text has lost the indentation by which a zone file
+// shows that the name is missing.
 func cutOwner(words []string, rrtype string) (owner string, rest []string) {
 	if len(words) > 2 && words[1] == "=" { // PowerDNS prints a caption, as in "DS = shop.example. IN DS"
 		words = words[2:]
@@ -115,8 +116,9 @@ func cutOwner(words []string, rrtype string) (owner string, rest []string) {
 	}
 }
 
-// checkOwner refuses the record of another domain, which would make this one fail validation. The
-// name may lack its final dot, or be relative to the domain or to its parent.
+// checkOwner refuses a record whose owner is another domain, because such a record would make
+// domain fail validation. The owner may lack its final dot, or be relative to the domain or to its
+// parent.
 func checkOwner(domain registry.DomainName, owner, rrtype string) error {
 	name, err := registry.ParseTypedName(owner)
 	isRelative := !strings.Contains(owner, ".") && string(name) == domain.FirstLabel()

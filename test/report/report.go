@@ -15,14 +15,16 @@ import (
 const (
 	// skipMark precedes the reason of a skip, also in the log of a test that skips only one of its checks.
 	skipMark = "SKIPPED: "
-	// toleratedSkip begins the only reasons that a strict run accepts, and only in an incomplete checkout:
-	// reference files that are not distributed with the sources, and the history of a shallow clone.
+	// toleratedSkip is the beginning of the only reasons for a skip that a strict run accepts, and
+	// only in an incomplete checkout. Such a checkout lacks reference files that are not
+	// distributed with the sources, or the history that a shallow clone leaves out.
 	toleratedSkip = "this checkout lacks "
-	// slowSeconds is the time from which on a test gets a line of its own.
+	// slowSeconds is the duration from which on a test gets a line of its own.
 	slowSeconds = 20
-	// lastLines of each failed test are repeated in the summary, since a log is read from its end.
+	// lastLines is how many of the last lines of each failed test the summary repeats, since people
+	// read a log from its end.
 	lastLines = 12
-	// namedTests is how many of the tests with one reason for a skip are named.
+	// namedTests is how many tests the summary names for each reason for a skip.
 	namedTests = 3
 	// slowestShown is how many of the slowest tests, and of the slowest packages, the summary names.
 	slowestShown = 8
@@ -51,7 +53,8 @@ type timing struct {
 	seconds float64
 }
 
-// failedOutput returns the lines of all but the subtests that passed.
+// failedOutput returns the lines of output, without those of the subtests that passed or were
+// skipped.
 func (r *result) failedOutput() (lines []string) {
 	for _, e := range r.lines {
 		if !r.passed[e.Test] {

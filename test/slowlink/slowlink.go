@@ -1,5 +1,5 @@
-// Package slowlink puts distance between two ends of a test: a proxy on loopback that delays what
-// it passes on.
+// Package slowlink simulates distance between the two ends of a test's connection, with a proxy on
+// loopback that delays what it passes on.
 package slowlink
 
 import (
@@ -18,7 +18,7 @@ const (
 
 // Link delays the connections to one address.
 type Link struct {
-	// Address is where to connect instead.
+	// Address is the address to connect to instead of the target.
 	Address string
 
 	oneWay  time.Duration
@@ -75,7 +75,8 @@ type chunk struct {
 	due  time.Time
 }
 
-// pass delays one direction, which is open from the time given.
+// pass copies one direction of a connection with the link's delay. Nothing is sent on its way
+// before the time open.
 func (l *Link) pass(to io.WriteCloser, from io.Reader, open time.Time) {
 	chunks := make(chan chunk, maxChunks)
 	l.workers.Go(func() {
@@ -96,7 +97,8 @@ func (l *Link) pass(to io.WriteCloser, from io.Reader, open time.Time) {
 	}
 }
 
-// Cut breaks the connections that stand, and what is on the way is lost. New ones can be made.
+// Cut breaks the existing connections, and the data that is on its way is lost. New connections can
+// still be made.
 func (l *Link) Cut() {
 	l.mu.Lock()
 	defer l.mu.Unlock()

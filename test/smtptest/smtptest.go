@@ -41,12 +41,14 @@ const (
 	LoginOnly   Option = "login-only"
 	// Local takes mail without TLS and without a login.
 	Local Option = "local"
-	// ThreeMails answers 421 to the fourth MAIL of a session, and Busy to each.
+	// ThreeMails answers 421 to the fourth MAIL command of a session, and Busy answers 421 to every
+	// MAIL command.
 	ThreeMails Option = "three-mails"
 	Busy       Option = "busy"
 )
 
-// Server has the values for a node's [mail].
+// Server is a running SMTP server. Its fields are the values for the table [mail] of a node's
+// configuration.
 type Server struct {
 	Address, CAFile, User, PasswordFile string
 
@@ -56,7 +58,7 @@ type Server struct {
 
 // Mail is a mail as Python's parser has decoded it.
 type Mail struct {
-	// From, To and SMTPUTF8 are of the envelope.
+	// From, To and SMTPUTF8 come from the SMTP envelope.
 	From        string
 	To          []string
 	SMTPUTF8    bool
@@ -66,7 +68,7 @@ type Mail struct {
 	Attachments map[string][]byte
 }
 
-// Start starts a server that ends with the test. It skips the test where there is none.
+// Start starts a server that ends with the test. It skips the test if aiosmtpd is not installed.
 func Start(t testing.TB, options ...Option) *Server {
 	t.Helper()
 	if _, err := os.Stat("/usr/lib/python3/dist-packages/aiosmtpd"); err != nil {

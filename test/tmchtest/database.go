@@ -22,19 +22,21 @@ import (
 	"cadastre/escrow/sealed"
 )
 
-// Password is that of every user.
+// Password is the password of every user.
 const Password = "secret"
 
 // UnknownRegistrar is an IANA ID whose lines the database rejects.
 const UnknownRegistrar = 666
 
-// The points at which a test can step in. "After" is when the database has acted, and not answered.
+// The points at which a test can intervene with a Hook. "After" means that the database has acted,
+// but has not answered yet.
 const (
 	BeforeList, BeforeUpload, AfterUpload, BeforeLog, AfterLog = "before list", "before upload", "after upload", "before log", "after log"
 )
 
-// Database is the clearinghouse's server. It fails the test for a report that breaks RFC 9361, comes
-// late, tells of a registration twice, or differs from an earlier one of the same creation time.
+// Database is the clearinghouse's server. It fails the test if a report breaks RFC 9361, comes
+// late, reports a registration twice, or differs from an earlier report with the same creation
+// time.
 type Database struct {
 	URL string
 	// Keys sign the lists.
@@ -60,7 +62,7 @@ type report struct {
 	polls           int
 }
 
-// NewDatabase starts a database whose clock is now.
+// NewDatabase starts a database that reads the time from the function now.
 func NewDatabase(t testing.TB, now func() time.Time) *Database {
 	key := must(openpgp.NewEntity("Test clearinghouse", "", "lists@example.net", &packet.Config{Algorithm: packet.PubKeyAlgoEdDSA}))
 	d := &Database{Keys: sealed.Keys{key}, t: t, now: now, content: map[string]string{}, hooks: map[string][]Hook{}, accepted: map[string]string{}}
@@ -70,7 +72,7 @@ func NewDatabase(t testing.TB, now func() time.Time) *Database {
 	return d
 }
 
-// Signature returns that of a list.
+// Signature returns the OpenPGP signature of a list.
 func (d *Database) Signature(list string) string {
 	var signature strings.Builder
 	must(0, sealed.Sign(&signature, strings.NewReader(list), d.Keys))
@@ -83,7 +85,7 @@ func (d *Database) Publish(path, list string) {
 	d.Serve(path+".sig", d.Signature(list))
 }
 
-// Serve serves one file. That at /crl needs no login.
+// Serve serves one file. The file at /crl needs no login.
 func (d *Database) Serve(path, content string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -111,7 +113,7 @@ func (d *Database) Files() int {
 	return len(d.files)
 }
 
-// fails runs the next hook of a point, and reports whether that has answered.
+// fails runs the next hook of a point, and reports whether the hook has answered the request.
 func (d *Database) fails(point string, w http.ResponseWriter, r *http.Request) bool {
 	d.mu.Lock()
 	hooks := d.hooks[point]
@@ -156,7 +158,8 @@ func (d *Database) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// serveLog has no log at the first request.
+// serveLog serves the log of an uploaded file. At the first request, it answers that the log is not
+// ready yet.
 func (d *Database) serveLog(w http.ResponseWriter, r *http.Request) {
 	if d.fails(BeforeLog, w, r) {
 		return
@@ -173,7 +176,7 @@ func (d *Database) serveLog(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// take judges a file, and returns its number.
+// take checks an uploaded report, and returns the number under which its log is served.
 func (d *Database) take(r *http.Request, body []byte) int {
 	r.Body = io.NopCloser(bytes.NewReader(body))
 	file, _, err := r.FormFile("file")
@@ -203,7 +206,7 @@ func (d *Database) take(r *http.Request, body []byte) int {
 	return len(d.files) - 1
 }
 
-// judge returns the log of a file.
+// judge checks the lines of a report, and returns the log with the result of each line.
 func (d *Database) judge(series string, rows [][]string) string {
 	const at = `\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\dZ`
 	tld, kind, _ := strings.Cut(series, "/")

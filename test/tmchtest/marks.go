@@ -18,8 +18,8 @@ import (
 	"time"
 )
 
-// The serial numbers of validators' certificates. Authority.CRL revokes RevokedSigner, and that of
-// ExpiredSigner has ended.
+// The serial numbers of validators' certificates. Authority.CRL revokes RevokedSigner, and the
+// certificate of ExpiredSigner has expired.
 const (
 	GoodSigner    = 0xa1
 	RevokedSigner = 0xb2
@@ -39,7 +39,7 @@ func must[T any](value T, err error) T {
 type Authority struct {
 	Certificate *x509.Certificate
 	now         time.Time
-	// key serves the validators too, since making one takes long.
+	// key is the key of the validators too, since generating an RSA key takes long.
 	key *rsa.PrivateKey
 }
 
@@ -77,8 +77,8 @@ type Mark struct {
 	Shift  time.Duration
 }
 
-// Sign returns a signedMark laid out as the clearinghouse's are, with references to the mark and to
-// the key. Each part is written in its canonical form, so that no XML library takes part.
+// Sign returns a signedMark in the clearinghouse's layout, with references to the mark and to the
+// key. Each part is written in its canonical form, so that no XML library is involved.
 func (a *Authority) Sign(m Mark) string {
 	const ds, exclusive = `xmlns:ds="http://www.w3.org/2000/09/xmldsig#"`, "http://www.w3.org/2001/10/xml-exc-c14n#"
 	validator := &x509.Certificate{

@@ -6,8 +6,9 @@ import (
 	"testing"
 )
 
-// Vectors returns the directory with ICANN's test marks and lists, which lies beside the repository.
-// It skips the test without it. The caller is two directories below the root.
+// Vectors returns the directory with ICANN's test marks and lists, which lies beside the
+// repository. It skips the test if the directory is missing. The caller's package must be two
+// directories below the root.
 func Vectors(t testing.TB) string {
 	t.Helper()
 	dir := must(filepath.Abs("../../../shared/reference/vectors/tmch"))

@@ -18,7 +18,7 @@ const (
 	timeout = 2 * time.Minute
 )
 
-// HasVerifier reports whether the verifier is installed, and says so if it is not.
+// HasVerifier reports whether the verifier is installed, and logs a skip message if it is not.
 func HasVerifier(t testing.TB) bool {
 	t.Helper()
 	_, err := exec.LookPath(tool)
@@ -73,8 +73,8 @@ type Status struct {
 	Waiting   uint64 `json:"waiting"`
 }
 
-// HasWholeChain is false for an unsigned zone, and while a chain of denial is built or taken down.
-// The verifier rejects those.
+// HasWholeChain reports whether the zone has a complete chain of denial. It is false for an
+// unsigned zone, and while a chain is being built or taken down. The verifier rejects such zones.
 func (s Status) HasWholeChain() bool {
 	return s.SignedAs != "" && s.SignedAs != "in part" && !strings.ContainsAny(s.SignedAs, "+~") && !strings.Contains(s.SignedAs, "filled")
 }

@@ -1,7 +1,7 @@
 // Package caches is a model of what validating resolvers may hold of a signed zone. It keeps every
-// version of each record set until its TTL has passed, and validates all combinations after the
-// RFCs, without the code that signs. Rehearsals use it, and so do the tests that run zones for
-// decades.
+// version of each record set until its TTL has passed, and validates all combinations according to
+// the RFCs, without using the code that signs. Rehearsals use it, and so do the tests that run
+// zones for decades.
 //
 // Start with caches.go.
 package caches
@@ -17,10 +17,12 @@ import (
 	"github.com/miekg/dns"
 )
 
-// Model holds all versions of each set that some resolver may still have: resolvers may combine
-// any of them, since they ask at different times, through caches of others too.
+// Model holds all versions of each record set that some resolver may still have. Resolvers may
+// combine any of these versions, since they ask at different times, and also through the caches of
+// other resolvers.
 type Model struct {
-	// IsLost, if set, reports whether a key of the DNSKEY set signs nothing more, as is expected.
+	// IsLost, if set, reports whether a key of the DNSKEY set is expected to make no more
+	// signatures.
 	IsLost func(*dns.DNSKEY) bool
 
 	zone   *Zone
@@ -28,7 +30,8 @@ type Model struct {
 	sets   map[string][]*Version
 	keys   []*Version // the DNSKEY set
 	ds     []*Version // at the parent
-	// verified holds outcomes by the hash of signature, key and records.
+	// verified caches the results of verifying signatures, by the hash of signature, key and
+	// records.
 	verified map[[sha1.Size]byte]bool
 }
 
@@ -41,18 +44,18 @@ func New(zone *Zone, now time.Time, report func(Fault)) *Model {
 	}
 }
 
-// Version is a set of records as servers gave it out for a while, with its signatures. No records
-// stand for the set's absence.
+// Version is a set of records as servers gave it out for a while, with its signatures. A Version
+// without records stands for the absence of the set.
 type Version struct {
 	Name string // owner and type
 	RRs  []dns.RR
 	Sigs []*dns.RRSIG
 	From time.Time
-	// Until is when the last cache forgets it; zero while it is published.
+	// Until is when the last cache forgets the version. It is zero while the version is published.
 	Until time.Time
 
-	wire string // of all
-	data string // without signatures
+	wire string // all records in wire format, with the signatures
+	data string // the same without the signatures
 	// signed is set if the set must bear signatures where the zone is signed: it is neither a
 	// delegation nor glue.
 	signed bool
@@ -68,8 +71,9 @@ func (v *Version) ttl() time.Duration {
 	return time.Duration(longest) * time.Second
 }
 
-// replace notes that servers give out another version from now on; it returns nil if it is the
-// same.
+// replace records that servers give out next from now on, and drops the versions that no cache has
+// any more. It returns the updated list and next, or nil in place of next if next equals the
+// published version.
 func replace(list []*Version, next *Version, now time.Time, delay time.Duration) ([]*Version, *Version) {
 	list = slices.DeleteFunc(list, func(v *Version) bool { return !v.isCached(now) })
 	if len(list) > 0 {
@@ -84,8 +88,8 @@ func replace(list []*Version, next *Version, now time.Time, delay time.Duration)
 	return append(list, next), next
 }
 
-// PutDS notes that the parent gives out the DS records among the given ones, on all of its servers
-// after the delay, and validates each new combination.
+// PutDS records that the parent publishes the DS records among rrs, and validates each new
+// combination. delay is the time until all of the parent's servers have the change.
 func (c *Model) PutDS(rrs []dns.RR, now time.Time, delay time.Duration) {
 	next := &Version{Name: c.zone.Apex + " DS"}
 	for _, rr := range rrs {
@@ -99,8 +103,8 @@ func (c *Model) PutDS(rrs []dns.RR, now time.Time, delay time.Duration) {
 	}
 }
 
-// Look compares the published zone with what caches have, and validates each new combination. The
-// slowest server shows what was replaced for the delay.
+// Look compares the published zone with what caches have, and validates each new combination. delay
+// is how long the slowest server keeps serving a version that was replaced.
 func (c *Model) Look(now time.Time, delay time.Duration) {
 	current := c.snapshot()
 	keySet := current[c.zone.Apex+" DNSKEY"]

@@ -33,8 +33,9 @@ func (z *Zone) KeyTags() (tags []uint16) {
 	return tags
 }
 
-// FirstUnsafe returns when the first signature is past LastSafe before its renewal, which comes
-// refresh before its end. It is zero if all are renewed in time.
+// FirstUnsafe returns the earliest LastSafe among the signatures that are renewed only after their
+// LastSafe. A signature is renewed when refresh is left until it expires. The result is zero if all
+// signatures are renewed in time.
 func (z *Zone) FirstUnsafe(now time.Time, delay, refresh time.Duration) (first time.Time) {
 	for _, owners := range []map[string][]Record{z.Owners, z.Hashed} {
 		for _, records := range owners {
@@ -52,8 +53,9 @@ func (z *Zone) FirstUnsafe(now time.Time, delay, refresh time.Duration) (first t
 	return first
 }
 
-// LastSafe returns the last moment at which the zone may have a signature, if no cache is to hold it
-// beyond its end (RFC 6781 section 4.4.1). The slowest server shows it for the delay after that.
+// LastSafe returns the last moment at which the zone may publish a signature, if no cache is to
+// hold the signature beyond its expiry (RFC 6781 section 4.4.1). delay is how long the slowest
+// server keeps serving the signature after that moment.
 func LastSafe(sig *dns.RRSIG, now time.Time, delay time.Duration) time.Time {
 	left := time.Duration(int32(sig.Expiration-uint32(now.Unix()))) * time.Second // RFC 4034 section 3.1.5
 	return now.Truncate(time.Second).Add(left - time.Duration(sig.OrigTtl)*time.Second - delay)

@@ -9,23 +9,24 @@ import (
 	"github.com/miekg/dns"
 )
 
-// maxVerified bounds the outcomes that are remembered.
+// maxVerified bounds the number of results in Model.verified.
 const maxVerified = 200_000
 
 // Fault is a set that does not validate with a DNSKEY set that a resolver may have at the same time.
 type Fault struct {
-	// Set is the parent's DS set if IsEntry, and else a set of the zone.
+	// Set is the parent's DS set if IsEntry is true, and otherwise a set of the zone.
 	Set, KeySet *Version
 	IsEntry     bool
-	// Algorithm is that by which there is no way; 0 if any would do.
+	// Algorithm is the algorithm with which the set does not validate. It is 0 if any algorithm
+	// would do.
 	Algorithm uint8
 	// HasOtherWay is set if the set validates by another algorithm, which most resolvers accept.
 	HasOtherWay bool
 }
 
 // check validates each set with each DNSKEY set and each DS set that a resolver may have at the
-// same time. Where some cache has a DS set, resolvers want a way to each set; that there is one by
-// each algorithm is what they may ask for (RFC 4035 section 2.2, RFC 6840 section 5.11).
+// same time. If some cache has a DS set, resolvers require a chain of trust to each set. They may
+// also require such a chain for each algorithm (RFC 4035 section 2.2, RFC 6840 section 5.11).
 func (c *Model) check(now time.Time, ds, keys, sets []*Version) {
 	expected := false
 	for _, parent := range ds {
@@ -54,7 +55,8 @@ func (c *Model) check(now time.Time, ds, keys, sets []*Version) {
 	}
 }
 
-// checkEntry sees that each algorithm of the DS set leads to a key that signs the DNSKEY set.
+// checkEntry checks that, for each algorithm of the DS set, a DS record leads to a key that signs
+// the DNSKEY set.
 func (c *Model) checkEntry(parent, keySet *Version) {
 	for _, rr := range parent.RRs {
 		algorithm := rr.(*dns.DS).Algorithm
@@ -72,8 +74,9 @@ func (c *Model) checkEntry(parent, keySet *Version) {
 	}
 }
 
-// checkSet sees that the set bears a signature by a key of each algorithm. What is meant for the
-// parent is signed by the keys that it points to alone.
+// checkSet checks that the set has a signature by a key of each algorithm. CDS and CDNSKEY sets
+// need only one valid signature: they are meant for the parent, and are signed only by the keys
+// that the parent points to.
 func (c *Model) checkSet(set, keySet *Version) {
 	if strings.HasSuffix(set.Name, " CDS") || strings.HasSuffix(set.Name, " CDNSKEY") {
 		if !slices.ContainsFunc(keySet.RRs, func(rr dns.RR) bool { return c.signs(rr.(*dns.DNSKEY), set) }) {
@@ -84,7 +87,7 @@ func (c *Model) checkSet(set, keySet *Version) {
 	for _, rr := range keySet.RRs {
 		algorithm := rr.(*dns.DNSKEY).Algorithm
 		if c.IsLost != nil && c.IsLost(rr.(*dns.DNSKEY)) {
-			continue // it signs nothing more; what it signed is kept
+			continue // the key makes no more signatures, and its existing ones are kept
 		}
 		signed := slices.ContainsFunc(keySet.RRs, func(rr dns.RR) bool {
 			return rr.(*dns.DNSKEY).Algorithm == algorithm && c.signs(rr.(*dns.DNSKEY), set)

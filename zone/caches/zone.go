@@ -8,13 +8,13 @@ import (
 	"github.com/miekg/dns"
 )
 
-// Record is a published record with its bytes, which tell it from others.
+// Record is a published record together with its wire format, by which records are compared.
 type Record struct {
 	dns.RR
 	wire string
 }
 
-// Zone is what is published of a zone, or a part of that. Names end with a dot.
+// Zone holds the published records of a zone, or some of them. Names end with a dot.
 type Zone struct {
 	Apex string
 	// Owners are the records by owner name, Hashed those of the NSEC3 chain.
@@ -26,7 +26,8 @@ func NewZone(apex string) *Zone {
 	return &Zone{Apex: apex, Owners: make(map[string][]Record), Hashed: make(map[string][]Record)}
 }
 
-// Put replaces all records of an owner with packed ones. Without any, the owner is removed.
+// Put replaces all records of an owner with rrs, which are in wire format. If rrs is empty, the
+// owner is removed. isHashed is true for an owner in the NSEC3 chain.
 func (z *Zone) Put(owner string, isHashed bool, rrs []byte) error {
 	into := z.Owners
 	if isHashed {

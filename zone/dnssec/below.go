@@ -12,8 +12,8 @@ import (
 )
 
 // The addresses of a name server are glue while the domain above it is delegated. When that domain
-// leaves the zone, others may still need the server: then its addresses are authoritative, and what
-// was between them and the apex is an empty name.
+// leaves the zone, other domains may still need the server. Its addresses then become
+// authoritative, and the names between the server and the apex become empty non-terminals.
 
 // belowPage is the number of a domain's hosts read at a time; few domains have more than four.
 const belowPage = 1000
@@ -30,7 +30,7 @@ func newBelowDomains(view View, tld *registry.TLD) *belowDomains {
 	return &belowDomains{view: view, tld: tld}
 }
 
-// names returns those below owner.
+// names returns the names below owner that may have records in the zone.
 func (d *belowDomains) names(owner registry.DomainName) []registry.DomainName {
 	top := owner.AncestorWithLabels(d.tld.Name.Labels() + 1)
 	all, ok := d.known[top]
@@ -82,8 +82,9 @@ func (d *belowDomains) list(top registry.DomainName) (names []registry.DomainNam
 	}
 }
 
-// hasChainedBelow reports whether the denial chains know of authoritative names below one that has
-// no records. It is quick, since nearly every name that enters the zone is asked about.
+// hasChainedBelow reports whether the denial chains show authoritative names below n, a name that
+// has no records. It has to be quick, since it is called for nearly every name that enters the
+// zone.
 func (b *builder) hasChainedBelow(n *node) bool {
 	if b.chains[registry.DenialNSEC3] != nil {
 		if _, found := b.placeOf(n, registry.DenialNSEC3); found {
@@ -108,9 +109,9 @@ func (b *builder) placeOf(n *node, kind registry.Denial) (key []byte, found bool
 	return p.key, p.found
 }
 
-// loadBelow loads what is published below a name that became or ceased to be a cut, and the names
-// between. servers are the name servers that it had: hosts that are deleted together with the
-// domain are known only from there.
+// loadBelow loads what is published below a name that became or ceased to be a zone cut, and the
+// names in between. servers is the NS set that the name had. Hosts that are deleted together with
+// the domain are known only from that set.
 func (b *builder) loadBelow(owner registry.DomainName, servers *set) error {
 	names := b.below.names(owner)
 	if servers != nil {
@@ -138,8 +139,8 @@ func (b *builder) loadBelow(owner registry.DomainName, servers *set) error {
 	return nil
 }
 
-// isAbove reports whether authoritative records lie below a name that has none and is not below
-// a cut.
+// isAbove reports whether authoritative records lie below owner, a name that has no records itself
+// and is not below a zone cut.
 func (b *builder) isAbove(owner registry.DomainName) bool {
 	if !owner.IsBelow(b.req.TLD.Name) {
 		return false

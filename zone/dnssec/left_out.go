@@ -9,8 +9,8 @@ import (
 )
 
 // Below feature level 6, a case could redirect names with a DS record whose digest has the wrong
-// length. No other command ever took one. Such a record stops secondaries and can match no key, so
-// the zone leaves it out and operators are told.
+// length. No other command ever accepted such a record. It stops secondaries and can match no key,
+// so the zone leaves it out and operators are told.
 
 // caseNamesAtOnce is how many names of a case are read in one go.
 const caseNamesAtOnce = 1000
@@ -30,8 +30,8 @@ func LeftOut(tx *store.ReadTx) map[registry.DomainName][]string {
 	return sentences
 }
 
-// PublishedUnreadable returns up to limit names at which an earlier release published such a
-// record.
+// PublishedUnreadable returns up to limit names at which an earlier release published a DS record
+// whose digest has the wrong length.
 func PublishedUnreadable(tx *store.ReadTx, tld registry.DomainName, limit int) (owners []registry.DomainName) {
 	eachUnreadableRedirect(tx, func(_ string, name registry.DomainName, _ error) {
 		if name.Parent() != tld || len(owners) == limit {
@@ -46,7 +46,8 @@ func PublishedUnreadable(tx *store.ReadTx, tld registry.DomainName, limit int) (
 	return owners
 }
 
-// eachUnreadableRedirect calls fn for every name of the open cases that have such a record.
+// eachUnreadableRedirect calls fn for every name of the open cases whose redirect has a DS record
+// with a digest of the wrong length.
 func eachUnreadableRedirect(tx *store.ReadTx, fn func(id string, name registry.DomainName, why error)) {
 	if !tx.HasOpenCases() {
 		return

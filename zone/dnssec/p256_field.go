@@ -7,8 +7,8 @@ import (
 	"math/bits"
 )
 
-// This arithmetic is for checking signatures, where nothing is secret. Its time depends on the
-// numbers, so it must never see a private key.
+// This arithmetic is for checking signatures, where nothing is secret. Its running time depends on
+// the numbers, so it must never be used with a private key.
 
 // The words of P-256's prime, lowest first; the third is zero.
 const (
@@ -20,7 +20,7 @@ const (
 // element is a number x below the prime in Montgomery's form: x·2^256 modulo the prime, lowest word first.
 type element [4]uint64
 
-// wordsOf splits a number below 2^256.
+// wordsOf splits a number below 2^256 into four words, lowest first.
 func wordsOf(x *big.Int) [4]uint64 {
 	var b [p256Octets]byte
 	x.FillBytes(b[:])
@@ -144,15 +144,16 @@ func (p *point) double() {
 	p.addAlong(&slope, p)
 }
 
-// addition adds the second point to the first.
+// addition is one addition for addAll: the point what is added to the point to.
 type addition struct {
 	to, what *point
-	// divisor is that of the slope, and before the product of those of all earlier additions.
+	// divisor is the divisor of the slope, and before is the product of the divisors of all earlier
+	// additions.
 	divisor, before element
 }
 
-// addAll does additions that do not depend on each other, with one inversion for all. It does none,
-// and returns false, if the points of one are equal or opposite.
+// addAll does additions that do not depend on each other, with a single inversion for all of them.
+// If the two points of any addition are equal or opposite, it does no addition and returns false.
 func addAll(additions []addition) bool {
 	product := elementOf(big.NewInt(1))
 	for i := range additions {

@@ -10,8 +10,8 @@ import (
 	"cadastre/registry"
 )
 
-// PointedTo returns the ids of those keys of a zone that the DS records among the given ones point
-// to, and "" if there are some of others.
+// PointedTo returns the ids of the zone's keys to which the DS records among rrs point. The result
+// includes "" if some DS record points to a key that is not in keys.
 func PointedTo(tld *registry.TLD, keys []registry.ZoneKey, rrs []dns.RR) (ids []string) {
 	for _, rr := range rrs {
 		ds, ok := rr.(*dns.DS)
@@ -39,7 +39,8 @@ func DSSet(tld *registry.TLD, keys []registry.ZoneKey) (rrs []dns.RR) {
 	return rrs
 }
 
-// isDigestOf reports whether a DS record of whatever digest is of the key.
+// isDigestOf reports whether the digest in a DS record, of whatever digest type, is the digest of
+// the key.
 func isDigestOf(ds *dns.DS, key *dns.DNSKEY) bool {
 	want := key.ToDS(ds.DigestType)
 	if want == nil {
