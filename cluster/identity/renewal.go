@@ -14,12 +14,12 @@ import (
 	"cadastre/internal/shellword"
 )
 
-// A renewal keeps the node's key. So nothing waits in the node while its request travels to the
-// authority, and whoever carries the request cannot put another key into it: the present
-// certificate vouches for the key and the hosts.
+// A renewal keeps the node's key. So the node need not store a new key while its request travels to
+// the CA, and whoever carries the request cannot put another key into it: the present certificate
+// vouches for the key and the hosts.
 
-// RenewalRequest returns, in PEM, a certificate request (RFC 2986) for the holder's key and its
-// present certificate.
+// RenewalRequest returns, in PEM, a certificate request (RFC 2986) for the holder's key, followed
+// by the holder's present certificate.
 func (c *Credentials) RenewalRequest() ([]byte, error) {
 	pair := c.material().certificate
 	request, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{
@@ -31,8 +31,8 @@ func (c *Credentials) RenewalRequest() ([]byte, error) {
 	return append(pem.EncodeToMemory(&pem.Block{Type: pemCertificateRequest, Bytes: request}), encodeCertificate(pair.Leaf.Raw)...), nil
 }
 
-// Renew takes a certificate for the present key into use, unless it ends sooner than the present
-// one.
+// Renew puts a new certificate for the present key into use. It refuses a certificate that expires
+// before the present one.
 func (c *Credentials) Renew(certificatePEM []byte) error {
 	c.renewing.Lock()
 	defer c.renewing.Unlock()
@@ -56,15 +56,15 @@ func (c *Credentials) Renew(certificatePEM []byte) error {
 	for _, ca := range trusted {
 		authorities = append(authorities, encodeCertificate(ca.Raw)...)
 	}
-	var file []byte // without what a paste has added
+	var file []byte // The certificates are encoded anew, to drop any text that pasting has added.
 	for _, cert := range certs {
 		file = append(file, encodeCertificate(cert.Raw)...)
 	}
 	return c.Replace(authorities, file, key)
 }
 
-// RenewNode issues the next certificate of a node from its RenewalRequest. Without hosts it keeps
-// those that it has.
+// RenewNode issues the next certificate of a node from its RenewalRequest. If hosts is empty, the
+// certificate keeps the hosts of the present one.
 func (ca *CA) RenewNode(nodeID string, request []byte, hosts []string, lifetime time.Duration) (*Bundle, error) {
 	id := Identity{ClusterID: ca.clusterID, Kind: KindNode, Name: nodeID}
 	present, err := ca.vouching(request, id)
@@ -77,8 +77,8 @@ func (ca *CA) RenewNode(nodeID string, request []byte, hosts []string, lifetime 
 	return ca.sign(id, hosts, lifetime, present.PublicKey)
 }
 
-// vouching returns the certificate in a request if it is a valid one of this authority for the
-// holder, whose key signed the request.
+// vouching returns the present certificate that comes with a renewal request. It checks that this
+// CA issued the certificate to id, that it has not expired, and that its key signed the request.
 func (ca *CA) vouching(request []byte, id Identity) (*x509.Certificate, error) {
 	block, rest := pem.Decode(request)
 	certs, err := decodeCertificates(rest)
@@ -101,8 +101,8 @@ func (ca *CA) vouching(request []byte, id Identity) (*x509.Certificate, error) {
 	return present, nil
 }
 
-// NodeIssueAdvice says how a node that cannot be reached gets a new key and certificate. It names the
-// hosts, since registrars refuse a certificate without them.
+// NodeIssueAdvice tells an operator how to give a node that cannot be reached a new key and
+// certificate. The advice names the hosts, since registrars refuse a certificate without them.
 func NodeIssueAdvice(nodeID string, hosts []string) string {
 	command := fmt.Sprintf("cadastre ca node %s --dir CA --out %[1]s", nodeID)
 	if len(hosts) > 0 {

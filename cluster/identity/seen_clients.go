@@ -14,8 +14,8 @@ const (
 	// maxSeenClients bounds the clients that a node remembers: more than a registry has registrars,
 	// operators and requesters.
 	maxSeenClients = 4096
-	// inUseFor is how long a certificate counts as in use beside a newer one: other machines of its
-	// holder may still have it.
+	// inUseFor is how long after its last connection a certificate still counts as in use beside a
+	// newer one. Other machines of its holder may still have it.
 	inUseFor = 24 * time.Hour
 )
 
@@ -38,7 +38,7 @@ type SeenCertificate struct {
 }
 
 func (s *seenClients) record(id Identity, leaf *x509.Certificate, now time.Time) {
-	if id.Kind == KindNode { // the cluster knows of its nodes by their own word
+	if id.Kind == KindNode { // Nodes report their own certificates to the cluster.
 		return
 	}
 	seen := SeenCertificate{
@@ -62,10 +62,12 @@ func (s *seenClients) record(id Identity, leaf *x509.Certificate, now time.Time)
 	s.last[seen.SHA256] = seen
 }
 
-// SeenCertificates are sorted by their owners, and those of one owner begin with the one that was used last.
+// SeenCertificates is a list that is sorted by owner. The certificates of one owner begin with the
+// one that was used last.
 type SeenCertificates []SeenCertificate
 
-// SeenCertificates returns those of all clients but nodes that have connected since the start.
+// SeenCertificates returns the certificates of all clients, other than nodes, that have connected
+// since the process started.
 func (c *Credentials) SeenCertificates() SeenCertificates {
 	c.seen.mu.Lock()
 	defer c.seen.mu.Unlock()
@@ -76,14 +78,16 @@ func (c *Credentials) SeenCertificates() SeenCertificates {
 
 func haveSameOwner(a, b SeenCertificate) bool { return a.Kind == b.Kind && a.Name == b.Name }
 
-// LatestFrom returns, for each client, the certificate of an authority that it has used last.
+// LatestFrom returns, for each client, the certificate from the given CA that the client has used
+// last.
 func (all SeenCertificates) LatestFrom(authority *x509.Certificate) SeenCertificates {
 	issued := slices.DeleteFunc(slices.Clone(all), func(c SeenCertificate) bool { return c.authority != string(authority.SubjectKeyId) })
 	return slices.CompactFunc(issued, haveSameOwner)
 }
 
-// Expiries returns, for each client, the certificate whose end matters: of several in use the first to
-// expire, otherwise the one that it last presented.
+// Expiries returns, for each client, the certificate whose expiry matters. If the client has
+// certificates in use, that is the first of them to expire. Otherwise it is the certificate that
+// the client last presented.
 func (all SeenCertificates) Expiries(now time.Time) (list SeenCertificates) {
 	isInUse := func(c SeenCertificate) bool { return c.Expires.After(now) && now.Sub(c.Last) < inUseFor }
 	for _, c := range all {

@@ -10,7 +10,8 @@ import (
 	"fmt"
 )
 
-// signedPrefix keeps the signature of a document from passing for one of TLS, which uses the same key.
+// signedPrefix precedes a document when it is signed. It keeps the signature from passing for a TLS
+// signature, which is made with the same key.
 const signedPrefix = "Cadastre signed document 1\x00"
 
 // Signed is a document with its signature, and with the certificates of the signer and its CA in DER.

@@ -6,12 +6,11 @@ import (
 	"slices"
 )
 
-// maxTrusted is the largest number of authorities in the state: the old and the new one of a
-// rotation.
+// maxTrusted is the largest number of CAs in the state: the old and the new CA during a rotation.
 const maxTrusted = 2
 
-// IsTrusted reports whether this holder's own certificate is from one of the authorities that
-// count. If it is not, nobody who trusts them lets it in, nor does it let in others.
+// IsTrusted reports whether this holder's own certificate is from one of the trusted CAs. If it is
+// not, nobody who trusts those CAs accepts the holder, and the holder accepts nobody else.
 func (c *Credentials) IsTrusted() bool {
 	trusted, issuer := c.Authorities()
 	for _, ca := range trusted {
@@ -22,12 +21,13 @@ func (c *Credentials) IsTrusted() bool {
 	return false
 }
 
-// FittingTrust returns the authorities that a state has to name in the place of those that it
-// names, so that it fits this holder's files: those of the CA file, the one that issued the
-// holder's certificate first, if that is none of the state's. nil: the state may stay as it is.
+// FittingTrust returns the CAs that a state must name to fit this holder's files, if none of the
+// state's CAs has issued the holder's certificate. They are the CAs of the holder's CA file,
+// beginning with the issuer of its certificate. A nil result means that the state may stay as it
+// is.
 func (c *Credentials) FittingTrust(state [][]byte) (authorities [][]byte) {
 	if len(state) == 0 {
-		return nil // the CA file counts
+		return nil // While the state names no CA, the CA file counts.
 	}
 	m := c.material()
 	for _, der := range state {

@@ -1,10 +1,11 @@
 // Package turns lets the voters of a cluster do heavy local work one at a time, so that the others
 // commit at their usual speed.
 //
-// It is Lamport's bakery algorithm. A node shows a claim in its status, draws a ticket above all that
-// it sees, and begins when no claim is ahead of its own. Claims are only in the memory of their node,
-// so they need neither a leader nor the log, and they end with the process. The work matters more
-// than the order: a voter that does not answer is passed over, and so is work that does not end.
+// It uses Lamport's bakery algorithm. A node shows a claim in its status, draws a ticket that is
+// higher than all tickets that it sees, and begins when no claim is ahead of its own. Claims are
+// only in the memory of their node, so they need neither a leader nor the log, and they end with
+// the process. Getting the work done matters more than the order: a node stops waiting for a voter
+// that does not answer, and for work that does not end.
 //
 // Start with turns.go.
 package turns
@@ -31,10 +32,11 @@ const (
 	// restTime keeps other nodes waiting after the work, while this one writes out its buffers and
 	// catches up with the log.
 	restTime = 3 * time.Second
-	// maxTurn is when work that hangs, as on a dead network mount, stops holding up the rest. Seven
-	// such turns fit into the two days that a scrub has.
+	// maxTurn is the time after which work that hangs, as on a dead network mount, stops holding up
+	// other work. Seven such turns fit into the two days that a scrub has.
 	maxTurn = 6 * time.Hour
-	// firstAllowance is how long work that gives way may run before it first does so.
+	// firstAllowance is how long the work of DoGivingWay may run on its first attempt before it has
+	// to give way.
 	firstAllowance = time.Hour
 )
 
@@ -52,7 +54,7 @@ func (c Claim) isAheadOf(other Claim) bool {
 	return c.HasBegun || cmp.Or(cmp.Compare(c.Ticket, other.Ticket), cmp.Compare(c.Node, other.Node)) < 0
 }
 
-// Queue has the claims of one node, of which there is one for each call that is under way.
+// Queue holds the claims of one node. There is one claim for each call of Do in progress.
 type Queue struct {
 	Node string
 	// Ask returns the claims of the other voters, and the ids of those that do not answer.
@@ -61,12 +63,13 @@ type Queue struct {
 
 	mu     sync.Mutex
 	claims []*Claim
-	// finished is shown to other nodes until restEnd.
+	// finished is the claim of the last work that ended. It is still shown to other nodes until
+	// restEnd.
 	finished Claim
 	restEnd  time.Time
 }
 
-// Claims returns what this node tells the others.
+// Claims returns the claims that this node shows to the others.
 func (q *Queue) Claims() []Claim {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -128,7 +131,7 @@ func (q *Queue) DoGivingWay(ctx context.Context, work string, fn func(context.Co
 
 // hasOtherWork reports whether any node has a claim for another kind of work.
 func (q *Queue) hasOtherWork(ctx context.Context, work string) bool {
-	claims, _, _ := q.Ask(ctx) // the caller asks again
+	claims, _, _ := q.Ask(ctx) // An error is ignored, because the caller asks again.
 	return slices.ContainsFunc(append(claims, q.Claims()...), func(c Claim) bool { return c.Work != work })
 }
 

@@ -76,7 +76,8 @@ Later files with the same headings need no --column, --date-order or --decimal-m
 	return cmd
 }
 
-// lastLayout is zero if the cluster cannot tell, so that the file's own error is shown.
+// lastLayout returns the layout of the last imported CSV file. If the cluster cannot tell, it
+// returns the zero layout, so that the user sees the file's own error.
 func lastLayout(cmd *cobra.Command, flags *cli.ConnFlags) (layout store.BankLayout) {
 	_ = flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) (err error) {
 		layout, err = read[store.BankLayout](ctx, client, &clusterpb.BillingRequest{What: invoice.WhatLayout})
@@ -178,7 +179,8 @@ func newDismissCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	})
 }
 
-// withDecision lets a command assign a payment to its second argument, or dismiss it if it has none.
+// withDecision completes cmd so that it assigns a payment to the payer in its second argument, or
+// dismisses the payment if there is no second argument.
 func withDecision(a *cli.App, flags *cli.ConnFlags, differsFrom *uint64, cmd *cobra.Command) *cobra.Command {
 	var reason string
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the audit log; put no payer's name here")

@@ -38,7 +38,8 @@ func NewBillingCommand(a *cli.App) *cobra.Command {
 	return cmd
 }
 
-// withClient is WithAdmin without a time limit, for what takes longer the larger the registry is.
+// withClient is WithAdmin without a time limit. It is for calls that take longer the larger the
+// registry is.
 func withClient(cmd *cobra.Command, flags *cli.ConnFlags, fn func(ctx context.Context, client *cli.Client) error) error {
 	client, err := flags.Dial(cmd.Context())
 	if err != nil {
@@ -48,7 +49,8 @@ func withClient(cmd *cobra.Command, flags *cli.ConnFlags, fn func(ctx context.Co
 	return fn(cmd.Context(), client)
 }
 
-// answer reads what a node sends. It ends with an error unless the node said that it is whole.
+// answer is an io.Reader over the chunks that a node sends. It ends with an error unless the node
+// has marked the answer as complete with a summary.
 type answer struct {
 	stream grpc.ServerStreamingClient[clusterpb.ReportChunk]
 	chunk  *clusterpb.ReportChunk
@@ -76,7 +78,7 @@ func (r *answer) Read(p []byte) (n int, err error) {
 	return n, nil
 }
 
-// read returns an answer that is one JSON value.
+// read sends a Billing request and decodes its answer, which is one JSON value.
 func read[T any](ctx context.Context, client *cli.Client, request *clusterpb.BillingRequest) (value T, err error) {
 	in, err := ask(ctx, client, request)
 	if err != nil {

@@ -51,7 +51,7 @@ reference stay in the ledger, so the right booking needs a new reference.`,
 	})
 }
 
-// withBooking gives a command the flags and the work that all bookings share.
+// withBooking completes cmd with the flags and the RunE function that all bookings share.
 func withBooking(a *cli.App, flags *cli.ConnFlags, book *fsmpb.BillingBook, cmd *cobra.Command) *cobra.Command {
 	var amount string
 	if book.GetKind() != billing.BookReversal {
@@ -96,7 +96,8 @@ func withBooking(a *cli.App, flags *cli.ConnFlags, book *fsmpb.BillingBook, cmd 
 	return cmd
 }
 
-// setAmount reads the amount with the decimals of the currency that was given, or else of the main account.
+// setAmount parses the amount and stores it in book. It allows the decimals of the currency that
+// was given, or else of the main account's currency.
 func setAmount(ctx context.Context, client *cli.Client, book *fsmpb.BillingBook, text string) error {
 	currency, err := client.CurrencyOfAccount(ctx, book.GetRegistrar(), book.GetCurrency())
 	if err != nil {

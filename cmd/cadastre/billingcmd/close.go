@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	// closePollPause lies between two looks at a closing.
+	// closePollPause is the pause between two checks on the progress of a closing.
 	closePollPause = 500 * time.Millisecond
 	// maxCloseWait is enough for a first closing that reads a hundred million rows.
 	maxCloseWait = 2 * time.Hour
@@ -138,7 +138,8 @@ func showClosed(ctx context.Context, a *cli.App, client *cli.Client, m *invoice.
 	}{m, t.Totals, t.Warnings}, strings.Join(append([]string{closed}, t.Warnings...), "\n"))
 }
 
-// totalsTable ends with a line break, unless it is empty.
+// totalsTable formats the totals of a month as a table that ends with a line break. It returns ""
+// if there are no totals.
 func totalsTable(t *invoice.MonthTotals) string {
 	if len(t.Totals) == 0 {
 		return ""

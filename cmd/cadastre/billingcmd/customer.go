@@ -99,7 +99,7 @@ same person or company, since it cannot be undone. Both are given by their numbe
 	return cmd
 }
 
-// whoAre has a sentence about each of the customers.
+// whoAre returns a sentence about each of the customers.
 func whoAre(ctx context.Context, client *cli.Client, numbers []string) (lines []string) {
 	for _, number := range numbers {
 		who, err := read[string](ctx, client, &clusterpb.BillingRequest{What: invoice.WhatWho, Number: number})

@@ -62,7 +62,8 @@ func requestsText(list ...invoice.PaymentRequest) string {
 func requestRows(list []invoice.PaymentRequest) [][]string {
 	rows := [][]string{{"REFERENCE", "STATE", "CUSTOMER", "DUE", "BALANCE", "CURRENCY", "PAY BY", "NAMES"}}
 	for _, r := range list {
-		if r.State == invoice.RequestUnpaid { // the amount is not for the names that have left it
+		// Leave out the names that have left the request, since the amount is not for them.
+		if r.State == invoice.RequestUnpaid {
 			isVoid := func(i invoice.RequestItem) bool { return i.State == string(registry.ItemVoid) }
 			r.Items = slices.DeleteFunc(slices.Clone(r.Items), isVoid)
 		}

@@ -22,19 +22,20 @@ import (
 	"cadastre/registry/policy/document"
 )
 
-// keptLogo stands in a file of settings for the logo that is set.
+// keptLogo is the value of "logo" in a settings file that keeps the logo that is already set.
 const keptLogo = "keep"
 
 // SettingsFile is the TOML file of the settings.
 type SettingsFile struct {
-	// LogoFile is relative to the file.
+	// LogoFile is a path relative to the settings file.
 	LogoFile string `toml:"logo"`
-	// TextDir is relative to the file too.
+	// TextDir is a path relative to the settings file.
 	TextDir string `toml:"text_dir,omitempty"`
 	invoice.BillingSettings
 }
 
-// ReadFiles reads the logo and the texts that it names, relative to the directory.
+// ReadFiles reads the logo and the texts that the settings file names. Relative paths start from
+// dir.
 func (f *SettingsFile) ReadFiles(dir string) (err error) {
 	resolve := func(path string) string {
 		if filepath.IsAbs(path) {
@@ -97,13 +98,14 @@ func settingsText(settings *invoice.BillingSettings) (string, error) {
 	return string(text), err
 }
 
-// settingsChange is how the settings are replaced.
+// settingsChange holds the flags with which the settings are replaced.
 type settingsChange struct {
 	path, reason string
 	yes, dryRun  bool
 }
 
-// run connects twice, because the user's answer may take longer than a call may.
+// run shows the difference, asks for confirmation and replaces the settings. It connects twice,
+// because the user may take longer to answer than a call may last.
 func (c *settingsChange) run(cmd *cobra.Command, a *cli.App, flags *cli.ConnFlags) error {
 	var (
 		command    *fsmpb.Command
@@ -139,11 +141,12 @@ func (c *settingsChange) run(cmd *cobra.Command, a *cli.App, flags *cli.ConnFlag
 	})
 }
 
-// settingsDifference takes nil for the old settings if there are none.
+// settingsDifference returns the lines in which two settings differ. old is nil if there are no
+// settings yet.
 func settingsDifference(old, next *invoice.BillingSettings) ([]string, error) {
 	stored := *next
 	stored.BankAccounts = slices.Clone(next.BankAccounts)
-	for i, account := range stored.BankAccounts { // which are stored without spaces
+	for i, account := range stored.BankAccounts { // IBANs are stored without spaces.
 		stored.BankAccounts[i].IBAN = strings.ToUpper(strings.Join(strings.Fields(account.IBAN), ""))
 	}
 	after, err := settingsText(&stored)
@@ -176,7 +179,9 @@ func planSettings(ctx context.Context, a *cli.App, client *cli.Client, path, rea
 		return nil, nil, &cli.UsageError{Reason: err.Error()}
 	}
 	old, unread := ReadSettings(ctx, client)
-	if unread == nil { // otherwise these are the first, or the cluster refuses what they would remove
+	// If the old settings cannot be read, either these are the first settings, or the cluster will
+	// refuse to remove what they leave out.
+	if unread == nil {
 		file.Replace(old)
 	}
 	if file.LogoFile == keptLogo {
@@ -253,7 +258,8 @@ func addDetailsFlags(f *pflag.FlagSet, d *invoice.BillingDetails) {
 	f.Uint32Var(&d.TermsDays, "terms-days", 0, "days to pay an invoice; 0 selects those of the settings")
 }
 
-// changeDetails takes over the flags that were given, and reports whether there were any.
+// changeDetails copies into d the values of the flags that were given, and reports whether there
+// were any.
 func changeDetails(d, given *invoice.BillingDetails, f *pflag.FlagSet) (isChanged bool) {
 	if f.Changed("tax-category") {
 		d.Tax = invoice.BillingTax{}
@@ -268,7 +274,7 @@ func changeDetails(d, given *invoice.BillingDetails, f *pflag.FlagSet) (isChange
 		isChanged = true
 	}
 	changes, _ := f.GetStringArray("tax-change")
-	if f.Changed("tax-change") && len(changes) == 0 { // which is how a single empty value comes back
+	if f.Changed("tax-change") && len(changes) == 0 { // pflag returns a single empty value as an empty list.
 		changes = []string{""}
 	}
 	for _, line := range changes {
