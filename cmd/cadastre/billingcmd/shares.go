@@ -42,7 +42,8 @@ func outcomeText(p *invoice.BankPayment) string {
 	return fmt.Sprintf("Payment %d of %s %s: %s.", p.Number, p.Amount, p.Currency, p.Outcome())
 }
 
-// payeesOf sets a payment beside the direct customers who would get it. Only a dry run looks at them.
+// payeesOf returns lines that describe a payment and the direct customers who would get it, so that
+// staff can compare them. It returns nothing unless this is a dry run.
 func payeesOf(ctx context.Context, a *cli.App, client *cli.Client, p *invoice.BankPayment, c *fsmpb.Command) (lines []string) {
 	decide := c.GetBillingDecide()
 	if !a.DryRun || decide.GetDismiss() {
@@ -68,7 +69,8 @@ func payeesOf(ctx context.Context, a *cli.App, client *cli.Client, p *invoice.Ba
 	return append([]string{cli.Printable(payment)}, lines...)
 }
 
-// commitDecision prints the payment as the decision leaves it, and the notes.
+// commitDecision commits a decision about a payment. It then prints the payment's new state and the
+// notes.
 func commitDecision(ctx context.Context, a *cli.App, client *cli.Client, c *fsmpb.Command, notes ...string) error {
 	if _, err := client.Commit(ctx, c); err != nil {
 		return cli.WithFindings(err, notes)

@@ -14,8 +14,8 @@ const (
 	ExitError   = 1 // refused or failed
 	ExitUsage   = 2 // the command line is wrong
 	ExitPending = 3 // it waits for a second person
-	// ExitNoRestart: the node was removed, fenced or is being rebuilt, and would end again at once.
-	// Its systemd unit knows the number.
+	// ExitNoRestart means that the node was removed, is fenced or is being rebuilt, and would exit
+	// again at once. Its systemd unit knows this number.
 	ExitNoRestart = 3
 )
 
@@ -25,32 +25,32 @@ const (
 	ExitUrgent    = 4
 )
 
-// App is what every verb works with.
+// App holds the streams and the common flags that every command works with.
 type App struct {
 	Stdin          io.Reader
 	Stdout, Stderr io.Writer
 	// JSON asks for output for machines.
 	JSON bool
-	// CSV asks for a list as comma-separated values. JSON goes before it.
+	// CSV asks for a list as comma-separated values. JSON takes precedence over it.
 	CSV bool
-	// Encoding is that of tables and lists, "" for UTF-8 or UTF-16.
+	// Encoding is the character encoding of tables and lists, or "" for UTF-8 or UTF-16.
 	Encoding string
-	// DryRun is set while a command of OfferDryRun runs with --dry-run.
+	// DryRun is true while a command that was set up with OfferDryRun runs with --dry-run.
 	DryRun bool
-	// Started says that the command line was right and the verb runs.
+	// Started is true once the command line has been accepted and the command runs.
 	Started bool
-	// BeforeCommand is nil but in tests, which plant faults with it.
+	// BeforeCommand is nil except in tests, which use it to inject faults.
 	BeforeCommand func(*fsmpb.Command)
 
 	nameOrder nameOrder
 }
 
-// UsageError is returned by a verb that finds its command line wrong.
+// UsageError is returned by a command that finds its command line wrong.
 type UsageError struct{ Reason string }
 
 func (e *UsageError) Error() string { return e.Reason }
 
-// ExitStatusError ends the program with the status, saying nothing more.
+// ExitStatusError ends the program with the status, without printing a message.
 type ExitStatusError struct{ Status int }
 
 func (e *ExitStatusError) Error() string { return fmt.Sprintf("exit status %d", e.Status) }

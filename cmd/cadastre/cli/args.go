@@ -46,7 +46,8 @@ func ParseMailAddress(flag string, value *string) error {
 	return nil
 }
 
-// ParseSpan reads a span such as 45d, 1y or 1d12h and returns what it does to a time.
+// ParseSpan reads a span such as 45d, 1y or 1d12h, and returns a function that adds the span to a
+// time.
 func ParseSpan(s string) (func(time.Time) time.Time, error) {
 	parts := regexp.MustCompile(`^(?:(\d{1,3})y)?(?:(\d{1,6})d)?((?:\d{1,9}[hms])*)$`).FindStringSubmatch(s)
 	if s == "" || parts == nil {
@@ -74,10 +75,10 @@ func ParseRole(s string) (registry.NodeRole, error) {
 // DSFormat is how the flags write a DS record: as zone files do.
 const DSFormat = "'KEYTAG ALGORITHM DIGESTTYPE DIGEST'"
 
-// ParseDS reads the DS records of a domain as zone files have them. The name is empty if they are
+// ParseDS parses DS records in the form of a zone file. name is their domain, or empty if they are
 // for many domains.
 func ParseDS(flag, name string, values []string) ([]registry.DelegationSigner, error) {
-	domain, _ := registry.ParseTypedName(name) // the command refuses what is no name
+	domain, _ := registry.ParseTypedName(name) // An invalid name is refused by the command itself.
 	records, err := zone.ParseDS(domain, values...)
 	if refused, isRefused := errors.AsType[*registry.Error](err); isRefused {
 		reason := refused.Reason

@@ -8,8 +8,8 @@ import (
 	"cadastre/registry"
 )
 
-// blameCertificate adds to the error of a connection what is wrong with the caller's certificate,
-// if anything is, and how to get a good one.
+// blameCertificate adds to a connection error what is wrong with the caller's certificate, if
+// anything, and how to get a good certificate.
 func blameCertificate(creds *identity.Credentials, err error) error {
 	if err == nil {
 		return nil

@@ -47,15 +47,16 @@ type ConnContext struct {
 	} `toml:"epp"`
 }
 
-// ConnSetting is one flag of a connection with the variable that stands for it, and what the
-// context says.
+// ConnSetting ties one connection flag to its fallbacks. Value points to the flag's value, Variable
+// names its environment variable, and Context reads it from a stored context.
 type ConnSetting struct {
 	Value    *string
 	Variable string
 	Context  func(*ConnContext) string
 }
 
-// CompleteConnection fills in what no flag says: from variables, then from a context.
+// CompleteConnection fills in the settings that no flag has set: first from environment variables,
+// then from a stored context.
 func CompleteConnection(context string, settings []ConnSetting) error {
 	missing := false
 	for _, s := range settings {
@@ -75,8 +76,8 @@ func CompleteConnection(context string, settings []ConnSetting) error {
 	return nil
 }
 
-// readContext returns the context of that name, or the default one if it is empty; nil if there is
-// none.
+// readContext returns the context with the given name, or the default context if name is empty. It
+// returns nil if there is no default context.
 func readContext(name string) (*ConnContext, error) {
 	path, file, err := openContexts()
 	if errors.Is(err, fs.ErrNotExist) && name == "" && os.Getenv(ContextsVariable) == "" {
@@ -122,7 +123,7 @@ func openContexts() (path string, file *os.File, err error) {
 	return path, nil, err
 }
 
-// addressList parts what a flag or a variable says of several nodes.
+// addressList splits the value of a flag or a variable into node addresses, at commas and spaces.
 func addressList(s string) []string {
 	return slices.DeleteFunc(strings.FieldsFunc(s, func(r rune) bool { return r == ',' || r == ' ' }), func(s string) bool { return s == "" })
 }

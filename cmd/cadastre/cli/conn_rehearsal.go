@@ -8,12 +8,14 @@ import (
 
 type rehearsalKey struct{}
 
-// InRehearsal returns a context in which ConnFlags.Dial calls connect and reaches no cluster.
+// InRehearsal returns a context in which ConnFlags.Dial calls connect instead of connecting to a
+// cluster.
 func InRehearsal(ctx context.Context, connect func() (clusterpb.AdminClient, error)) context.Context {
 	return context.WithValue(ctx, rehearsalKey{}, connect)
 }
 
-// dialRehearsal returns neither a client nor an error outside a rehearsal.
+// dialRehearsal returns the client for a rehearsal's copy of the state. Outside a rehearsal it
+// returns neither a client nor an error.
 func (f *ConnFlags) dialRehearsal(ctx context.Context) (*Client, error) {
 	connect, found := ctx.Value(rehearsalKey{}).(func() (clusterpb.AdminClient, error))
 	if !found {

@@ -32,7 +32,8 @@ func (c *Client) CurrencyOfName(ctx context.Context, name string) (string, error
 			return currency, nil
 		}
 	}
-	return "", err // without an error, the command that names it is refused with the reason
+	// An unknown TLD is no error here: the command that names it is refused later, with the reason.
+	return "", err
 }
 
 // CurrencyOfAccount returns the currency that was given, or else that of the registrar's main account.
@@ -41,7 +42,8 @@ func (c *Client) CurrencyOfAccount(ctx context.Context, id, given string) (strin
 		return given, nil
 	}
 	list, err := c.ListRegistrars(ctx, &clusterpb.ListRegistrarsRequest{})
-	if status.Code(err) == codes.PermissionDenied { // a registrar's people write two decimals, or name the currency
+	// A registrar's users may not list registrars. They write two decimals, or name the currency.
+	if status.Code(err) == codes.PermissionDenied {
 		return "", nil
 	}
 	if err != nil {
@@ -52,5 +54,7 @@ func (c *Client) CurrencyOfAccount(ctx context.Context, id, given string) (strin
 			return r.GetCurrency(), nil
 		}
 	}
-	return "", nil // the command that names it is refused, with the reason
+	// An unknown registrar is no error here: the command that names it is refused later, with the
+	// reason.
+	return "", nil
 }

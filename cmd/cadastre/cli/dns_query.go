@@ -11,7 +11,7 @@ import (
 	"cadastre/zone/probe"
 )
 
-// DNSPort is where name servers on the internet are asked.
+// DNSPort is the port on which name servers on the internet are asked.
 const DNSPort = "53"
 
 // ProbeTimeout bounds one ExchangeDNS.

@@ -26,8 +26,9 @@ func (f *DNSFlags) AddFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.outside, "outside", false, "with --dev: also ask this machine's resolver and name servers outside this machine")
 }
 
-// Scope returns whom the command may ask. With a development cluster, that is nobody outside this
-// machine unless a flag says so: its made-up names and addresses may belong to somebody.
+// Scope returns which servers the command may query. With a development cluster it allows none
+// outside this machine unless a flag says so, because that cluster's made-up names and addresses
+// may belong to somebody.
 func (f *DNSFlags) Scope(conn *ConnFlags) (DNSScope, error) {
 	scope := DNSScope{LocalOnly: conn.Dev != "" && !f.outside}
 	switch {
@@ -62,7 +63,8 @@ type DNSScope struct {
 	Resolver string
 	// LocalOnly restricts queries to name servers on loopback addresses.
 	LocalOnly bool
-	// isSystem is set if Resolver is this machine's, which may have others to fall back on.
+	// isSystem is true if Resolver is this machine's own resolver. The system may then have further
+	// resolvers to fall back on.
 	isSystem bool
 }
 
@@ -77,7 +79,7 @@ func (s DNSScope) Ask(ctx context.Context, name string, rrtype uint16) (*dns.Msg
 		return nil, errors.New("there is no resolver to ask")
 	}
 	question := new(dns.Msg).SetQuestion(dns.Fqdn(name), rrtype)
-	question.CheckingDisabled = true // a broken chain is to be seen, not hidden
+	question.CheckingDisabled = true // With validation, the resolver would hide a broken DNSSEC chain.
 	answer, _, err := ExchangeDNS(ctx, question, s.Resolver)
 	if err == nil && answer.Rcode != dns.RcodeSuccess && answer.Rcode != dns.RcodeNameError {
 		err = errors.New("it answers " + dns.RcodeToString[answer.Rcode])

@@ -32,12 +32,14 @@ type dryRunReport struct {
 
 func (*dryRunReport) Error() string { return "this was a dry run" }
 
-// EndDryRun returns the error with which a command of OfferDryRun ends, to print what it would do.
+// EndDryRun returns the error with which a command that uses OfferDryRun ends its dry run. The
+// formatted text, which says what the command would do, is then printed.
 func EndDryRun(format string, args ...any) error {
 	return &dryRunReport{DryRun: true, Findings: []string{fmt.Sprintf(format, args...)}}
 }
 
-// WithFindings adds to what a dry run prints, if the error is the end of one. It returns that error.
+// WithFindings adds lines to what a dry run prints, if err is the error that ends a dry run. It
+// returns err.
 func WithFindings(err error, findings []string) error {
 	if report, isReport := errors.AsType[*dryRunReport](err); isReport {
 		report.Findings = append(report.Findings, findings...)
@@ -45,8 +47,8 @@ func WithFindings(err error, findings []string) error {
 	return err
 }
 
-// OfferDryRun gives a command --dry-run, with which Commit only tries a change and Confirm does not
-// ask. A command that changes anything in another way must look at App.DryRun first.
+// OfferDryRun gives a command the flag --dry-run. With that flag, Commit only tries a change, and
+// Confirm does not ask. A command that changes anything in another way must check App.DryRun first.
 func (a *App) OfferDryRun(cmd *cobra.Command) {
 	if cmd.Flag("dry-run") == nil {
 		cmd.Flags().Bool("dry-run", false, "show what would happen, and change nothing")
@@ -57,7 +59,7 @@ func (a *App) OfferDryRun(cmd *cobra.Command) {
 		if a.DryRun = cmd.Flag("dry-run").Value.String() == "true"; !a.DryRun {
 			return run(cmd, args)
 		}
-		if err := cmd.Flag("yes").Value.Set("false"); err != nil { // --dry-run overrides it
+		if err := cmd.Flag("yes").Value.Set("false"); err != nil { // --dry-run overrides --yes.
 			return err
 		}
 		cmd.SetContext(context.WithValue(cmd.Context(), dryRunKey{}, true))
@@ -145,8 +147,8 @@ func (r *dryRunReport) add(command *fsmpb.Command, result *fsmpb.Result) {
 	}
 }
 
-// TryCheck returns the result of a command whose check flag is set, and leaves nothing in the audit log.
-// Only a node that is too old for dry runs commits it.
+// TryCheck returns the result of a command whose check flag is set. It uses a dry run, which leaves
+// nothing in the audit log. It commits the command only if the node is too old for dry runs.
 func (c *Client) TryCheck(ctx context.Context, check *fsmpb.Command) (*fsmpb.Result, error) {
 	result, isTried, err := c.TryOne(ctx, check)
 	if err != nil || isTried {
@@ -155,7 +157,8 @@ func (c *Client) TryCheck(ctx context.Context, check *fsmpb.Command) (*fsmpb.Res
 	return c.Commit(ctx, check)
 }
 
-// TryOne returns the result that a command would have. isTried is false if the node is too old for that.
+// TryOne returns the result that a command would have. isTried is false if the node is too old for
+// dry runs.
 func (c *Client) TryOne(ctx context.Context, command *fsmpb.Command) (result *fsmpb.Result, isTried bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, AdminTimeout)
 	defer cancel()

@@ -12,7 +12,7 @@ import (
 // SaveErasureList brings the cluster's list of erasures in a directory of backups up to date, and
 // returns its path.
 func SaveErasureList(ctx context.Context, client *Client, dir string) (path string, err error) {
-	if ctx.Value(rehearsalKey{}) != nil { // a restore would carry them out
+	if ctx.Value(rehearsalKey{}) != nil { // A later restore would carry out the rehearsed erasures for real.
 		return "", &UsageError{"the erasures of a rehearsal cannot be saved"}
 	}
 	listed, err := client.Erasures(ctx, &clusterpb.ErasuresRequest{})

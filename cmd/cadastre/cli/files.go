@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// MaxListNames bounds what one file may hold, which is read into memory.
+	// MaxListNames bounds the names in one file, because the whole file is read into memory.
 	MaxListNames = labellist.MaxNames
 	// maxListBytes bounds the file itself: a hundred characters a name.
 	maxListBytes = 100 * MaxListNames
@@ -26,7 +26,8 @@ func (a *App) AddEncodingFlag(f *pflag.FlagSet) {
 	f.StringVar(&a.Encoding, "encoding", "", "the encoding of tables and lists, such as windows-1250 (default: UTF-8 or UTF-16)")
 }
 
-// OpenInput opens a file, or standard input for "-"; the function that comes with it closes it.
+// OpenInput opens a file, or standard input for "-". It also returns a function that closes the
+// file.
 func (a *App) OpenInput(file string) (io.Reader, func(), error) {
 	if file == "-" {
 		return a.Stdin, func() {}, nil
@@ -38,7 +39,7 @@ func (a *App) OpenInput(file string) (io.Reader, func(), error) {
 	return f, func() { _ = f.Close() }, nil // only read
 }
 
-// InputName is what messages call a file of OpenInput.
+// InputName returns the name by which messages refer to a file of OpenInput.
 func InputName(file string) string {
 	if file == "-" {
 		return "standard input"
@@ -46,7 +47,8 @@ func InputName(file string) string {
 	return file
 }
 
-// OpenList is OpenInput for a list, which may have another encoding.
+// OpenList is OpenInput for a list. It limits the file's size and converts it from the encoding of
+// --encoding.
 func (a *App) OpenList(file string) (io.Reader, func(), error) {
 	in, closeFile, err := a.OpenInput(file)
 	if err != nil {
@@ -67,8 +69,9 @@ func (a *App) PrintNotes(notes []string) {
 	}
 }
 
-// ReadFingerprints returns the fingerprints of certificates in PEM files. One of another authority than a cluster's would
-// be refused in every handshake, so it is refused here, and so is one that does not suit.
+// ReadFingerprints returns the fingerprints of the certificates in PEM files. It refuses a
+// certificate that no cluster's CA has issued, because every handshake would refuse it. It also
+// refuses a certificate whose identity suits rejects.
 func ReadFingerprints(files []string, suits func(identity.Identity) error) ([][]byte, error) {
 	var fingerprints [][]byte
 	for _, file := range files {
@@ -85,7 +88,7 @@ func ReadFingerprints(files []string, suits func(identity.Identity) error) ([][]
 	return fingerprints, nil
 }
 
-// WriteAtomic writes a file that is there as a whole or not at all, after a loss of power too.
+// WriteAtomic writes a file so that it exists completely or not at all, even after a loss of power.
 func WriteAtomic(path, content string, mode os.FileMode) error {
 	if err := durable.WriteFiles(filepath.Dir(path), []durable.File{{Name: filepath.Base(path), Content: []byte(content), Mode: mode}}); err != nil {
 		return fmt.Errorf("write %s: %w", path, err)

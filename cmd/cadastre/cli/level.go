@@ -8,10 +8,11 @@ import (
 	"cadastre/registry"
 )
 
-// CheckLevel refuses a command that is newer than feature level 8 unless the cluster is at its level. A node
-// of an earlier release would ignore the new fields and log them all the same, and upgraded nodes would obey them.
+// CheckLevel refuses a command that needs a feature level above 8 unless the cluster is at that
+// level. A node of an earlier release would ignore the new fields but still write them to the log,
+// and upgraded nodes would then obey them.
 func (c *Client) CheckLevel(ctx context.Context, command *fsmpb.Command) error {
-	if c.levels == nil { // a rehearsal has no other program
+	if c.levels == nil { // In a rehearsal, no node of another release is involved.
 		return nil
 	}
 	levels, err := c.levels()

@@ -21,7 +21,8 @@ const (
 )
 
 const (
-	// maxSortedUnasked bounds the rows for which a person at a terminal waits before the first is shown.
+	// maxSortedUnasked bounds the rows that are sorted without --sort. A person at a terminal has
+	// to wait for all of them before the first is shown.
 	maxSortedUnasked = 100_000
 	// maxSortedRows keeps a sorted list within about a gigabyte of memory.
 	maxSortedRows = 2_000_000
@@ -72,7 +73,7 @@ func (a *App) NewNamePrinter() RowPrinter {
 	return &sortedRows{RowPrinter: printer, app: a}
 }
 
-// sortedRows holds rows back until the list ends, or proves too long.
+// sortedRows buffers rows in order to sort them, until the list ends or turns out to be too long.
 type sortedRows struct {
 	RowPrinter
 	app       *App

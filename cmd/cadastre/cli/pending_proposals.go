@@ -7,11 +7,12 @@ import (
 	"cadastre/registry"
 )
 
-// PendingProposals are the numbers of the proposals that the parts of a long list have become.
+// PendingProposals collects proposal numbers while a long list is sent in parts, each of which may
+// have to wait for a second person.
 type PendingProposals []string
 
-// Collect reports whether the error only tells that a part waits for a second person, so that the
-// next one is to be sent.
+// Collect reports whether the error only says that a part waits for a second person. If so, it
+// notes the proposal's number, and the caller should send the next part.
 func (w *PendingProposals) Collect(err error) bool {
 	refused, is := errors.AsType[*registry.Error](err)
 	if !is || refused.Code != registry.CodeSecondPerson {
@@ -21,7 +22,7 @@ func (w *PendingProposals) Collect(err error) bool {
 	return true
 }
 
-// Err names all that waits, nil if nothing does.
+// Err returns an error that names all waiting proposals, or nil if there are none.
 func (w *PendingProposals) Err() error {
 	if len(*w) == 0 {
 		return nil

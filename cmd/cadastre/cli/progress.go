@@ -12,7 +12,8 @@ import (
 	"cadastre/cluster/seed"
 )
 
-// ProgressBar shows a person how far something is; it is silent for everyone else.
+// ProgressBar shows a person at a terminal how far some work has come. It prints nothing unless
+// Enabled is true.
 type ProgressBar struct {
 	app     *App
 	Enabled bool
@@ -25,7 +26,8 @@ func (b *ProgressBar) Show(what string, done, total int64) {
 	b.Update(what, done, total, fmt.Sprintf("%d MiB", total>>20))
 }
 
-// Update shows how much of a whole, as people read it, is done.
+// Update shows how much of the total is done. whole is the total as people read it, such as "12
+// MiB".
 func (b *ProgressBar) Update(what string, done, total int64, whole string) {
 	const width = 40
 	percent := done * 100 / max(total, 1)
@@ -63,7 +65,8 @@ func (a *App) NewProgressBar() *ProgressBar {
 // progressStep is how often a progress bar is drawn anew.
 const progressStep = 200 * time.Millisecond
 
-// SeedProgress returns what shows how much of the state has arrived, nil unless a person looks.
+// SeedProgress returns a function that shows how much of a copied state has arrived. It returns nil
+// unless standard error is a terminal.
 func (a *App) SeedProgress() func(seed.Progress) {
 	f, ok := a.Stderr.(*os.File)
 	if !ok || !term.IsTerminal(int(f.Fd())) {

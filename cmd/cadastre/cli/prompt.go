@@ -78,7 +78,8 @@ func checkPassword(password string) (string, error) {
 	if n := len([]rune(password)); n < minPasswordChars || n > MaxPasswordChars {
 		return "", fmt.Errorf("a password for EPP has %d to %d characters", minPasswordChars, MaxPasswordChars)
 	}
-	// In EPP it is a token of XML Schema, from which both ends take such whitespace: nobody could log in with it.
+	// In EPP a password is an XML Schema token, from which both sides strip such whitespace. Nobody
+	// could log in with it.
 	if isSpace := func(r rune) bool { return strings.ContainsRune(" \t\r\n", r) }; strings.Join(strings.FieldsFunc(password, isSpace), " ") != password {
 		return "", errors.New("a password for EPP neither begins nor ends with whitespace, nor has two spaces in a row or a tab")
 	}

@@ -10,8 +10,9 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-// ReadState passes an archive of the node's state to read. If the node refuses or breaks off, it returns
-// that error, which read would report as a damaged archive.
+// ReadState fetches an archive of the node's state and passes it to read. If the node refuses or
+// breaks off, ReadState returns the node's error rather than read's, which would only report a
+// damaged archive.
 func (c *Client) ReadState(ctx context.Context, read func(archive io.Reader) error) error {
 	stream, err := c.Backup(ctx, &clusterpb.BackupRequest{})
 	if err != nil {

@@ -16,9 +16,11 @@ import (
 	"cadastre/cluster/identity"
 )
 
-// DialRenewed is Dial with a new staff certificate from the CA in caDir. The present one may have
-// expired, so the new one asks the cluster about it, and replaces its files only if it was not revoked.
-// If it is missing, its file's name is the user's, of whom no certificate must have been revoked.
+// DialRenewed is Dial with a new staff certificate from the CA in caDir. The present certificate
+// may have expired, so DialRenewed connects with the new one and asks the cluster whether the
+// present one was revoked. It replaces the certificate's files only if it was not. If the
+// certificate file is missing, the user's name is taken from the file's name, and no certificate of
+// that user must have been revoked.
 func (f *ConnFlags) DialRenewed(ctx context.Context, caDir string) (*Client, error) {
 	addresses, paths, err := f.Resolve()
 	if err != nil {
@@ -46,8 +48,9 @@ func (f *ConnFlags) DialRenewed(ctx context.Context, caDir string) (*Client, err
 	return client, nil
 }
 
-// issueSuccessor issues the next certificate of a staff user. It lasts as long as the present one did,
-// if that is more than the default. present is nil if its file is missing.
+// issueSuccessor issues the next certificate of a staff user. The new certificate gets the lifetime
+// of the present one, or the default lifetime if that is longer. present is nil if the present
+// certificate's file is missing.
 func issueSuccessor(paths identity.Paths, caDir string) (next *identity.Bundle, present *x509.Certificate, err error) {
 	ca, err := identity.LoadCA(caDir)
 	if err != nil {
@@ -80,7 +83,8 @@ func issueSuccessor(paths identity.Paths, caDir string) (next *identity.Bundle, 
 	return next, present, err
 }
 
-// revokes reports whether a revocation covers a certificate of its user. It may cover an unknown one.
+// revokes reports whether a revocation covers a certificate of the revocation's user. If the
+// certificate is unknown (nil), it may be covered, so the result is true.
 func revokes(r *clusterpb.RevokedCertificate, cert *x509.Certificate) bool {
 	switch {
 	case cert == nil:
@@ -93,7 +97,8 @@ func revokes(r *clusterpb.RevokedCertificate, cert *x509.Certificate) bool {
 }
 
 func (c *Client) requireNotRevoked(ctx context.Context, cert *x509.Certificate) error {
-	// This call has the node catch up with the leader, which the next does not.
+	// Trust is called only because it makes the node catch up with the leader, which ListRevoked
+	// does not.
 	if _, err := c.Trust(ctx, &clusterpb.TrustRequest{}); err != nil {
 		return UserError(err)
 	}

@@ -15,14 +15,14 @@ import (
 // printerBytes is the size of the buffer for lists.
 const printerBytes = 64 << 10
 
-// RowPrinter prints a list of any length while it comes.
+// RowPrinter prints a list of any length, row by row as the rows arrive.
 type RowPrinter interface {
 	Begin(columns []string) error
 	Row(cells []string) error
 	End() error
 }
 
-// NewRowPrinter returns what prints a list as it was asked for: --json, --csv or a table.
+// NewRowPrinter returns a printer for the format that was asked for: --json, --csv or a table.
 func (a *App) NewRowPrinter() RowPrinter {
 	switch {
 	case a.JSON:
@@ -51,7 +51,7 @@ func (a *App) PrintList(value any, rows [][]string, text string) error {
 	for _, row := range rows[1:] {
 		cells := make([]string, len(row))
 		for i, cell := range row {
-			if cell != "-" { // which stands for nothing in a table for people
+			if cell != "-" { // In a table for people, "-" stands for an empty cell.
 				cells[i] = cell
 			}
 		}
@@ -104,7 +104,7 @@ func (p *jsonRows) Row(cells []string) error {
 		if err := p.encoder.Encode(cell); err != nil {
 			return err
 		}
-		p.text.Truncate(p.text.Len() - 1) // the end of the line
+		p.text.Truncate(p.text.Len() - 1) // Remove the newline that Encode appends.
 	}
 	p.text.WriteString("\n  }")
 	_, err := p.out.Write(p.text.Bytes())
@@ -126,7 +126,8 @@ func (p *jsonRows) End() error {
 // needs it.
 const tableBlockRows = 500
 
-// tableRows prints aligned columns. What others wrote cannot end a cell or a row.
+// tableRows prints aligned columns. It replaces deceptive characters with spaces, so that text that
+// others wrote cannot end a cell or a row.
 type tableRows struct {
 	out    *bufio.Writer
 	widths []int

@@ -9,8 +9,9 @@ import (
 	"cadastre/query/listing"
 )
 
-// showsWrittenNames reports whether a person reads the output. Scripts get only the ASCII form of
-// names, so that each stays one word.
+// showsWrittenNames reports whether internationalised names are also shown in their Unicode
+// ("written") form, which is the case if a person reads the output. Scripts get only the ASCII
+// form, so that each name stays one word.
 func (a *App) showsWrittenNames() bool { return !a.CSV && isTerminal(a.Stdout) }
 
 func isTerminal(w io.Writer) bool {

@@ -14,8 +14,9 @@ import (
 const nodeLifetimeHelp = "how long the nodes' new certificates are valid, in hours " +
 	"(default: as chosen before, or else until the CA ends)"
 
-// nodeLifetimes returns the lifetime of each member's next certificate. flag is 0 without --lifetime.
-// A member that does not answer is left out, since its choice is unknown.
+// nodeLifetimes returns the lifetime of each member's next certificate. flag is the value of
+// --lifetime, or 0 without it. A member that does not answer is left out, since the lifetime chosen
+// for it is unknown.
 func nodeLifetimes(
 	ctx context.Context, a *cli.App, client *cli.Client, ca *identity.CA, flag time.Duration,
 ) (map[string]time.Duration, error) {
@@ -47,8 +48,9 @@ func nodeLifetimes(
 	return lifetimes, nil
 }
 
-// chosenLifetime returns that of a node's certificate, or 0 if it was a default. It is at least that of
-// a staff certificate, so that a renewal ends the warning of the status.
+// chosenLifetime returns the lifetime that was chosen for a node's present certificate, or 0 if it
+// has a default lifetime. The result is at least the lifetime of a staff certificate, so that a
+// renewal ends the expiry warning of "cadastre status".
 func chosenLifetime(m *clusterpb.Member) time.Duration {
 	for _, c := range m.GetCertificates() {
 		lifetime := time.Duration(c.GetExpiresAtMs()-c.GetValidFromMs())*time.Millisecond - identity.ClockSkewAllowance

@@ -124,7 +124,8 @@ func (r *renewal) renewNodes(ctx context.Context) (nodes []map[string]string, er
 	return nodes, errors.Join(failures...)
 }
 
-// renewNode returns when the node's certificate ends afterwards.
+// renewNode renews the certificate of a node, unless the present one lasts at least as long. It
+// returns the expiry of the certificate that the node then has.
 func (r *renewal) renewNode(ctx context.Context, m *clusterpb.Member, lifetime time.Duration) (time.Time, error) {
 	request := &clusterpb.RenewCertificateRequest{NodeId: m.GetId(), Reason: r.reason}
 	response, err := r.client.RenewCertificate(ctx, request)

@@ -9,13 +9,13 @@ import (
 	"cadastre/query/check"
 )
 
-// checkPrinter prints problems as they are found, so that their number takes no memory.
+// checkPrinter prints problems as they are found, so that it need not keep them in memory.
 type checkPrinter struct {
 	rowProgress
 	checked              string // what is checked; empty before the check has begun
 	index                uint64
 	problems, repairable uint64
-	err                  error // the first of writing
+	err                  error // the first error from writing
 }
 
 func newCheckPrinter(a *cli.App) *checkPrinter {
