@@ -5,7 +5,8 @@ import (
 	"sync/atomic"
 )
 
-// Switch is a Transport that can be replaced while it is in use. Set comes before all else.
+// Switch is a Transport that can be replaced while it is in use. Set must be called before any
+// other method.
 type Switch struct {
 	current atomic.Pointer[Transport]
 }

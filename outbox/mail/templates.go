@@ -32,13 +32,15 @@ const (
 // fallbackLanguage has every template.
 const fallbackLanguage = "en"
 
-// letter is what a template is filled with. Operators' templates rely on its fields and on those of Item.
+// letter is the data that a template is executed with. Operators' templates rely on its fields and
+// on those of Item.
 type letter struct {
 	Registry, Recipient, Console, Node string
 	Items                              []Item
-	// MayRepeat says that a restore may have lost the record of an earlier mail about the same.
+	// MayRepeat says that a restore may have lost the record of an earlier mail about the same
+	// matter.
 	MayRepeat bool
-	// locale is that of the recipient. It may lack a catalogue.
+	// locale is the recipient's locale. It may lack a catalogue.
 	locale texts.Locale
 }
 
@@ -57,8 +59,9 @@ type Item struct {
 	IsRenewable bool
 	// IsReminder says that a finding was mailed before, and still holds.
 	IsReminder bool
-	// EndsCode and RejectsTransfer are changes on the site. They are not among the Lines, because a
-	// template of an earlier release takes a line that it does not know for a deletion.
+	// EndsCode and RejectsTransfer say that a change on the site ended the transfer code or
+	// rejected a transfer. They are not among the Lines, because a template of an earlier release
+	// takes a line that it does not know for a deletion.
 	EndsCode, RejectsTransfer bool
 	// RegistrarURL and RegistrarEmail are what the name's registrar publishes. Each may be empty.
 	RegistrarURL, RegistrarEmail string
@@ -69,7 +72,7 @@ type Item struct {
 	// Status is the state of the name in the words of the site. It is made from states.
 	Status string
 	states []namestate.State
-	// zone is that of the recipient's dates, nil for UTC.
+	// zone is the time zone for the recipient's dates, or nil for UTC.
 	zone *time.Location
 
 	// address and language, if set, take the place of the recipient's.
@@ -86,11 +89,11 @@ type Item struct {
 	makeLink func() (link string, hash []byte)
 	// mayRepeat sets letter.MayRepeat.
 	mayRepeat bool
-	// attach, if set, is called outside of any view of the state.
+	// attach, if set, makes the attachments. It is called outside of any view of the state.
 	attach func() ([]Attachment, error)
 }
 
-// templates are by language and kind.
+// templates holds the parsed templates by language and kind.
 type templates map[string]map[string]*template.Template
 
 // BuiltInTemplates returns the files LANGUAGE/KIND.txt that the program has.
@@ -124,7 +127,7 @@ func CheckTemplates(dir, language string) error {
 	return nil
 }
 
-// read adds files, which must be of the known kinds unless that is nil.
+// read adds the templates in files. Unless known is nil, each must be of a kind that is in known.
 func (t templates) read(files fs.FS, known map[string]*template.Template) error {
 	return fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {
 		switch isHidden := name != "." && strings.HasPrefix(path.Base(name), "."); {
@@ -171,7 +174,8 @@ func templateFunctions(l texts.Locale) template.FuncMap {
 	}
 }
 
-// parseTemplate also tries the template, so that a wrong field shows before a mail needs it.
+// parseTemplate parses a template and executes it with sample data, so that a wrong field is found
+// before a mail needs the template.
 func parseTemplate(name, content string, hasSubject bool) (*template.Template, error) {
 	content = strings.ReplaceAll(strings.TrimPrefix(content, "\ufeff"), "\r\n", "\n")
 	parsed, err := template.New(name).Funcs(templateFunctions(texts.Locale{})).Parse(content)
@@ -232,7 +236,8 @@ func (t templates) languageOf(kind string, wanted ...string) string {
 // maxValueChars bounds one value in the text of a mail.
 const maxValueChars = 1000
 
-// fill gives a template no value of more than one line, so that none can pass for a part of the text.
+// fill executes the template of a kind, and the footer. It first reduces the items' texts to one
+// line each, so that no value can pass for a part of the mail's own text.
 func (t templates) fill(kind, language string, data *letter) (subject, body string, err error) {
 	data.Items = slices.Clone(data.Items)
 	for i := range data.Items {

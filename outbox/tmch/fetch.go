@@ -15,7 +15,8 @@ import (
 )
 
 const (
-	// New lists are there by 00:00 and 12:00 UTC. They are fetched fetchDelay later.
+	// The clearinghouse publishes new lists by 00:00 and 12:00 UTC. They are fetched fetchDelay
+	// later.
 	fetchInterval, fetchDelay = 12 * time.Hour, 15 * time.Minute
 	// maxSmallFileBytes bounds a signature and a CRL, which have some kilobytes.
 	maxSmallFileBytes = 4 << 20
@@ -33,7 +34,8 @@ func (c *Client) FetchJob(sender *outbox.Sender) outbox.Job {
 	return job("tmch-lists", sender, func(tx *store.ReadTx) bool { return f.due(tx) != "" }, f.step)
 }
 
-// due returns the list to fetch now, "" for none. Of several it is the one that has failed least.
+// due returns the list to fetch now, or "" if none is due. If several are due, it returns the one
+// that has failed least often.
 func (f *fetcher) due(tx *store.ReadTx) (due registry.TrademarkList) {
 	now := tx.Now()
 	failures := uint32(0)
@@ -102,7 +104,7 @@ func (f *fetcher) load(ctx context.Context, loader *Loader, list *List) error {
 }
 
 func (f *fetcher) page(ctx context.Context, list, after string) (page []*fsmpb.TmchEntry, err error) {
-	if after == "" { // later pages lie beyond what this load has written
+	if after == "" { // Only the first page needs this: later pages lie beyond what this load has written.
 		if err := f.sender.Cluster.Linearizable(ctx); err != nil {
 			return nil, err
 		}
@@ -144,7 +146,8 @@ func (f *fetcher) fetchCRL(ctx context.Context, authority []byte) (*List, error)
 	return list, nil
 }
 
-// fetchList logs in as the first TLD that has a login: the lists are the same for all.
+// fetchList downloads and verifies a list. It logs in as the first TLD that has a login, because
+// the lists are the same for all TLDs.
 func (f *fetcher) fetchList(ctx context.Context, name registry.TrademarkList, tlds []*registry.TLD) (*List, error) {
 	var as *login
 	for i := 0; as == nil && i < len(tlds); i++ {

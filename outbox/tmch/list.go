@@ -37,7 +37,8 @@ var listHeaders = map[registry.TrademarkList]string{
 	registry.RevokedMarks: "smd-id,insertion-datetime",
 }
 
-// ParseList reads a list in CSV (RFC 9361 section 6). No field of these can need quotes.
+// ParseList parses a list in CSV (RFC 9361 section 6). It does not handle quotes, because no field
+// of these lists can need them.
 func ParseList(name registry.TrademarkList, file []byte) (*List, error) {
 	list := &List{Name: name}
 	header := listHeaders[name]
@@ -90,7 +91,7 @@ func (l *List) add(fields []string, columns int) error {
 	return nil
 }
 
-// sort keeps the earliest of entries with the same key.
+// sort sorts the entries by key. Of several entries with the same key it keeps the earliest.
 func (l *List) sort() {
 	slices.SortFunc(l.Entries, func(a, b *fsmpb.TmchEntry) int {
 		return cmp.Or(strings.Compare(a.GetKey(), b.GetKey()), cmp.Compare(a.GetListedAtMs(), b.GetListedAtMs()), strings.Compare(a.GetLookupKey(), b.GetLookupKey()))
@@ -98,7 +99,7 @@ func (l *List) sort() {
 	l.Entries = slices.CompactFunc(l.Entries, func(a, b *fsmpb.TmchEntry) bool { return a.GetKey() == b.GetKey() })
 }
 
-// parseTime takes only years that the log takes too.
+// parseTime parses an RFC 3339 time. It accepts only years that commands in the log accept too.
 func parseTime(text string) (time.Time, error) {
 	at, err := time.Parse(time.RFC3339, text)
 	if at = at.UTC(); err != nil || at.Year() <= 1970 || at.Year() >= 9000 {
@@ -149,7 +150,8 @@ func ParseCRL(file []byte, ca *x509.Certificate) (*List, error) {
 	return list, nil
 }
 
-// onlyBlock returns the content of a PEM file, or the file if it is none.
+// onlyBlock returns the content of the only block in a PEM file. A file that is not PEM is returned
+// as it is.
 func onlyBlock(file []byte) ([]byte, error) {
 	block, rest := pem.Decode(file)
 	switch {

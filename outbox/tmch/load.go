@@ -50,7 +50,8 @@ type batch struct {
 	done   Changes
 }
 
-// merge walks the file and the state side by side. What it writes lies before the next page.
+// merge walks the sorted entries of the file and of the state side by side, and commits the
+// differences. Its changes all lie before the next page, so they do not affect what it reads.
 func (b *batch) merge(ctx context.Context, wanted []*fsmpb.TmchEntry) (err error) {
 	var page []*fsmpb.TmchEntry
 	for after, hasMore := "", true; hasMore || len(wanted) > 0; {

@@ -32,7 +32,8 @@ func (c *Client) ReportJob(sender *outbox.Sender) outbox.Job {
 	return job("lordn", sender, func(tx *store.ReadTx) bool { return dueSeries(tx) != nil }, (&reporter{c, sender}).step)
 }
 
-// dueSeries returns the series that has waited longest for its next step, nil if none is due.
+// dueSeries returns the series of reports whose next step is due, or nil. If several are due, it
+// prefers the one with the fewest failures, and then the one that has waited longest.
 func dueSeries(tx *store.ReadTx) *registry.LordnSeries {
 	due := slices.DeleteFunc(tx.AllLordnSeries(), func(s *registry.LordnSeries) bool { return !s.IsDue(tx.Now()) })
 	if len(due) == 0 {
@@ -79,8 +80,8 @@ func (r *reporter) step(ctx context.Context, turn *outbox.Turn) error {
 	return err
 }
 
-// upload sends a file as a form. The boundary follows from the file, so that a retry has the same
-// bytes.
+// upload sends a LORDN file as a multipart form. The boundary is derived from the file, so that a
+// retry has the same bytes.
 func (r *reporter) upload(ctx context.Context, s *registry.LordnSeries, file []byte) (*fsmpb.LordnStep, error) {
 	as, err := r.login(s.TLD)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"cadastre/registry"
 )
 
-// timePrecision is that of the times in a file, as the examples of RFC 9361 have them.
+// timePrecision is the precision of the times in a LORDN file, as in the examples of RFC 9361.
 const timePrecision = 100 * time.Millisecond
 
 func formatTime(at time.Time) string { return at.UTC().Format("2006-01-02T15:04:05.0Z") }
@@ -39,8 +39,8 @@ func lordnFile(s *registry.LordnSeries, lines []*registry.LordnLine) []byte {
 	return file
 }
 
-// parseLog reads the clearinghouse's log of the file that was made at a time, and returns the step
-// that follows from it.
+// parseLog parses the clearinghouse's log for the file that was made at fileAt, and returns the
+// step that records the result.
 func parseLog(log []byte, fileAt time.Time) (*fsmpb.LordnStep, error) {
 	lines := strings.Split(strings.TrimSpace(strings.ReplaceAll(string(log), "\r\n", "\n")), "\n")
 	head := strings.Split(lines[0], ",")

@@ -28,16 +28,16 @@ import (
 const (
 	// stallTimeout is how long an exchange may make no progress, as for deposits.
 	stallTimeout = time.Minute
-	// maxExchangeTime ends a download that trickles, well before the next is due.
+	// maxExchangeTime ends a download that only trickles, well before the next download is due.
 	maxExchangeTime = 30 * time.Minute
-	// stepInterval lies between two looks at the state for work.
+	// stepInterval is the pause between two checks of the state for work.
 	stepInterval = 250 * time.Millisecond
 )
 
 // Client is a node's access to the clearinghouse. It has no default address.
 type Client struct {
-	// URL is that of the clearinghouse's database, and CRLURL that of the CA's CRL. With "", nothing
-	// is asked there.
+	// URL is the address of the clearinghouse's database, and CRLURL the address of the CA's CRL.
+	// An empty address is never contacted.
 	URL, CRLURL string
 	// LoginDir has a file for each TLD, named as the TLD is, with USER:PASSWORD.
 	LoginDir string
@@ -47,7 +47,7 @@ type Client struct {
 	Stall time.Duration
 }
 
-// failure is an error with what the state keeps of it.
+// failure is an error together with the problem code that the state records for it.
 type failure struct {
 	problem registry.ClearinghouseProblem
 	error
@@ -74,7 +74,8 @@ func job(name string, sender *outbox.Sender, isDue func(*store.ReadTx) bool, ste
 
 type login struct{ user, password string }
 
-// login reads the file each time, so that it can be replaced while the node runs.
+// login returns the login of a TLD. It reads the file each time, so that the file can be replaced
+// while the node runs.
 func (c *Client) login(tld registry.DomainName) (*login, error) {
 	file := filepath.Join(c.LoginDir, string(tld))
 	text, err := textfile.ReadFile(file)
@@ -123,7 +124,8 @@ func (p progress) Write(data []byte) (int, error) {
 	return len(data), nil
 }
 
-// exchange follows no redirect, which could lead the login elsewhere.
+// exchange sends a request and reads the answer. It follows no redirect, because that could send
+// the login to another server.
 func (c *Client) exchange(ctx context.Context, q *request) (*answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, maxExchangeTime)
 	defer cancel()

@@ -27,8 +27,9 @@ const (
 	maxRetryAfter = time.Hour
 )
 
-// newTransport returns the connection of one webhook. It uses no proxy, which would hide the target
-// from the check, and a transport follows no redirects.
+// newTransport returns the HTTP transport of one webhook. It uses no proxy, because a proxy would
+// hide the target address from the check in connect. Using a transport directly also means that no
+// redirect is followed.
 func (c *Config) newTransport() *http.Transport {
 	return &http.Transport{
 		DialContext: c.connect, TLSClientConfig: &tls.Config{RootCAs: c.Roots, MinVersion: tls.VersionTLS12}, TLSHandshakeTimeout: requestTimeout,
@@ -44,7 +45,8 @@ type answer struct {
 	retryAfter time.Duration
 }
 
-// post sends one event. Errors become problems here and go no further, as they may quote the address.
+// post sends one event. It turns errors into problem codes and does not pass them on, because they
+// may quote the URL.
 func (c *Config) post(ctx context.Context, transport http.RoundTripper, w *registry.Webhook, event *events.Event) answer {
 	secret := c.Key.secret(w.Secret)
 	if secret == nil {

@@ -13,7 +13,7 @@ import (
 	"cadastre/registry"
 )
 
-// minKeyBytes is the size of a secret.
+// minKeyBytes is the minimum size of a key file, and equals the size of a signing secret.
 const minKeyBytes = 32
 
 // Key is the content of the nodes' key file, nil without one. A signing secret is derived from it
@@ -47,7 +47,8 @@ func (k Key) id() string {
 	return hex.EncodeToString(mac(k, []byte("id"))[:8])
 }
 
-// NewSecret returns what the state keeps of a new secret.
+// NewSecret creates a signing secret, and returns the part that the state stores: the salt and the
+// id of the key.
 func (k Key) NewSecret() registry.WebhookSecret {
 	salt := make([]byte, registry.WebhookSaltBytes)
 	_, _ = rand.Read(salt) // never fails: crypto/rand ends the process instead

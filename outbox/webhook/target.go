@@ -14,7 +14,8 @@ import (
 	"cadastre/registry"
 )
 
-// dialTimeout leaves time to try other addresses of a host.
+// dialTimeout bounds the connection to one address, and is short enough to leave time for other
+// addresses of the host.
 const dialTimeout = 5 * time.Second
 
 var (
@@ -22,8 +23,9 @@ var (
 	errNoAddress = errors.New("the host name could not be resolved")
 )
 
-// CheckURL refuses an address to which no webhook can be sent. Where it leads is checked with each
-// connection, since that can change. The error does not repeat the address, which may hold a secret.
+// CheckURL refuses a URL to which no webhook can be sent. The IP address that the URL leads to is
+// checked with each connection instead, since it can change. The error does not repeat the URL,
+// which may contain a secret.
 func CheckURL(address string) error {
 	refuse := func(reason string) error {
 		return &registry.Error{Code: registry.CodeParameterSyntax, Field: "url", Reason: reason}
@@ -53,7 +55,7 @@ var reserved = []netip.Prefix{
 	netip.MustParsePrefix("192.0.0.0/24"), netip.MustParsePrefix("192.0.2.0/24"), netip.MustParsePrefix("192.88.99.0/24"),
 	netip.MustParsePrefix("192.168.0.0/16"), netip.MustParsePrefix("198.18.0.0/15"), netip.MustParsePrefix("198.51.100.0/24"),
 	netip.MustParsePrefix("203.0.113.0/24"), netip.MustParsePrefix("224.0.0.0/3"),
-	// Of IPv6, all but 2000::/3, and some of that.
+	// For IPv6: everything outside 2000::/3, and some networks inside it.
 	netip.MustParsePrefix("::/3"), netip.MustParsePrefix("4000::/2"), netip.MustParsePrefix("8000::/1"),
 	netip.MustParsePrefix("2001::/23"), netip.MustParsePrefix("2001:db8::/32"), netip.MustParsePrefix("2002::/16"), netip.MustParsePrefix("3fff::/20"),
 }
@@ -68,8 +70,8 @@ func (c *Config) allows(addr netip.Addr) bool {
 	return addr.IsValid() && (slices.ContainsFunc(c.Allowed, contains) || !slices.ContainsFunc(reserved, contains))
 }
 
-// connect resolves the host and dials the very addresses that it has checked, so a name that changes
-// its answer gains nothing.
+// connect resolves the host, and dials exactly the addresses that it has checked. So changing the
+// DNS answer after the check gains an attacker nothing.
 func (c *Config) connect(ctx context.Context, _, hostPort string) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(hostPort)
 	if err != nil {

@@ -31,16 +31,18 @@ import (
 const (
 	// lookInterval is how often the state is asked for new events and changed webhooks.
 	lookInterval = 100 * time.Millisecond
-	// saveInterval bounds what is delivered again after the sending node dies.
+	// saveInterval is how often progress is saved. It bounds what is delivered again after the
+	// sending node dies.
 	saveInterval = time.Second
 	// saveTimeout is longer than an election.
 	saveTimeout = 10 * time.Second
 
-	// rushRows is the number of rows written in a second from which on the registry counts as being in
-	// a rush: a few hundred registrations. All webhooks together then get rushTurns turns a second, and
-	// catch up afterwards. A turn is one request, or reading changesPerTurn changes.
+	// The registry is in a "rush" while it writes more than rushRows rows a second, which is a few
+	// hundred registrations. All webhooks together then get rushTurns turns a second, and catch up
+	// afterwards. A turn is one request, or reading changesPerTurn changes.
 	rushRows, rushTurns, changesPerTurn = 4000, 100, 32
-	// rushLasts bridges the gaps within a rush.
+	// rushLasts is how long a rush is taken to last after it was last seen. It bridges the gaps
+	// within a rush.
 	rushLasts = time.Second
 )
 
@@ -89,7 +91,7 @@ type hookKey struct {
 	name  string
 }
 
-// dispatcher keeps a worker running for each webhook, during one turn of a node.
+// dispatcher keeps a worker running for each webhook while this node has the lease.
 type dispatcher struct {
 	*outbox.Sender
 	cfg   *Config
@@ -167,7 +169,8 @@ func (d *dispatcher) look(ctx context.Context, all *sync.WaitGroup) {
 	d.workers = next
 }
 
-// takeTurns waits for so many turns if the registry is in a rush.
+// takeTurns waits for the given number of turns from the rate limiter, if the registry is in a
+// rush.
 func (d *dispatcher) takeTurns(ctx context.Context, turns int) {
 	for ; turns > 0 && d.isRush.Load() && ctx.Err() == nil; turns-- {
 		_ = d.turns.Wait(ctx) // it fails only when ctx ends

@@ -23,7 +23,8 @@ const (
 	// giveUpAfter is how long a webhook may fail before it is switched off: a long weekend and a day
 	// or two to repair it. That time begins anew when sending is resumed after a hold or a restore.
 	giveUpAfter = 5 * 24 * time.Hour
-	// quietSaveInterval is how often a cursor is saved that has only passed events of others.
+	// quietSaveInterval is how often a cursor is saved if it has only moved past events that are
+	// not for this webhook.
 	quietSaveInterval = time.Minute
 )
 
@@ -125,8 +126,8 @@ func (w *worker) read(ctx context.Context) bool {
 	return true
 }
 
-// attempt sends an event and calls note with the answer, unless the worker was stopped before one
-// came.
+// attempt sends an event, adds the attempt to the delivery log, and calls note with the answer. It
+// records nothing if the worker was stopped before an answer came.
 func (w *worker) attempt(ctx context.Context, event *events.Event, note func(answer)) {
 	start := time.Now()
 	a := w.cfg.post(ctx, w.transport, w.hook, event)
@@ -172,8 +173,8 @@ func (w *worker) deliver(ctx context.Context) {
 	})
 }
 
-// test sends the test event that was ordered at an index. If it arrives, a failing webhook is tried
-// again at once.
+// test sends the test event that was ordered at the log index asked. If the event arrives, a
+// failing webhook is tried again at once. test reports false if the state cannot be read now.
 func (w *worker) test(ctx context.Context, asked uint64) bool {
 	var event events.Event
 	err := w.Store.View(func(tx *store.ReadTx) error {
@@ -220,7 +221,7 @@ func (w *worker) report() *report {
 	}}
 }
 
-// unixMilli keeps "never" as 0.
+// unixMilli is t.UnixMilli, except that the zero time gives 0.
 func unixMilli(t time.Time) int64 {
 	if t.IsZero() {
 		return 0

@@ -9,8 +9,8 @@ import (
 	"cadastre/store"
 )
 
-// bankPayments checks that each imported payment is known to the next import, and that it is in the
-// ledger once, in the queue, or dismissed.
+// bankPayments checks that each imported payment is on record, so that the next import recognises
+// it. It also checks that the payment is in the ledger once, in the queue, or dismissed.
 func (c *checker) bankPayments() {
 	rows := map[uint64]bool{}
 	waiting := 0

@@ -11,7 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// bookedOnce checks that what may be booked only once is on record as booked.
+// bookedOnce checks that a row's payment reference or reversal is in the index that keeps it from
+// being booked twice.
 func (c *checker) bookedOnce(row *store.LedgerRow) {
 	if row.Reference != "" {
 		if number, _ := c.tx.BookedReference(row.Reference); number != row.Number {
@@ -104,7 +105,8 @@ func (c *checker) closedAccount(month registry.Month, k balanceKey, want store.A
 	}
 }
 
-// bookedSums checks that a closing has booked all charges, and that its documents say what it booked.
+// bookedSums checks that the closing of a month has booked all charges, and that its invoices show
+// the sums that it booked.
 func (c *checker) bookedSums(object string, a *store.AccountMonth, booked store.TaxedSums) {
 	if net, _ := booked.Total(); net.Plus(a.RecoveredAmount) != a.Charges {
 		c.problem(WrongLedger, object, "it was charged %s, but invoiced %s",

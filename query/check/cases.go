@@ -16,7 +16,7 @@ func describeInvalidDS(ds *registry.DelegationSigner) string {
 		ds.KeyTag, len(ds.Digest), ds.DigestType)
 }
 
-// isSpreading reports whether ticks are still carrying a change of the case to its names.
+// isSpreading reports whether ticks are still applying a change of the case to its names.
 func (o *objectCheck) isSpreading(id string) bool {
 	_, found := o.tx.Task(store.TaskCase, id)
 	return found
@@ -63,7 +63,8 @@ func (o *objectCheck) caseLink(name registry.DomainName, id string) {
 	}
 }
 
-// measures checks that a domain has what its open cases and its registry lock order, and no more.
+// measures checks that a domain has the statuses and the redirect that its open cases and its
+// registry lock order, and no others.
 func (o *objectCheck) measures(object string, d *registry.Domain) {
 	o.redirect(object, d.Redirect)
 	if !d.UnlockedUntil.IsZero() && !o.tx.HasRelock(d) {

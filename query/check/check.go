@@ -38,7 +38,8 @@ func Parts() []Part {
 	return []Part{PartObjects, PartIndexes, PartCounters, PartLedger, PartZones, PartHash}
 }
 
-// progressRows is after how many rows progress is reported and the context is looked at.
+// progressRows is the number of rows between two reports of progress, at which the context is also
+// checked.
 const progressRows = 4096
 
 // Options say what to check. The zero value checks everything.
@@ -51,7 +52,7 @@ type Options struct {
 	Progress func(part Part, rows uint64)
 }
 
-// checker is one run.
+// checker holds the state of one Run.
 type checker struct {
 	ctx     context.Context
 	tx      *store.ReadTx
