@@ -11,7 +11,7 @@ import (
 // domains checks all domains. It reads them again only if some contact or host may be missing.
 func (o *objectCheck) domains() {
 	references := store.NewReferenceCheck()
-	defer func() { // also for the domains before one that cannot be read
+	defer func() { // Deferred, so that the domains before an unreadable one are checked too.
 		if !references.Resolve(o.tx, o.next) {
 			o.tx.WalkDomains(func(d *registry.Domain) bool { o.references(d, references); return o.next() })
 		}

@@ -28,8 +28,9 @@ func (c *checker) erasures() {
 	})
 }
 
-// isImportedAgain reports whether the ROID is that of an imported contact that still has the data of
-// its file. Imports below registry.LevelListedErasures know nothing of what a restore has erased.
+// isImportedAgain reports whether the ROID belongs to an imported contact whose first version still
+// has the imported data. Imports below registry.LevelListedErasures do not know what a restore has
+// erased.
 func (c *checker) isImportedAgain(roid registry.ROID) bool {
 	first := c.tx.FirstVersionOf(roid)
 	return first != nil && first.Kind == registry.KindContact && core.CauseVerb(&first.Cause) == "object_import" && first.Contact().HasValuesIn(registry.AllFields)

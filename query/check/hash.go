@@ -8,8 +8,9 @@ import (
 	"cadastre/store"
 )
 
-// startHash begins to compare the state hash, which reads the whole database, while the other parts
-// run. finish is PartHash, and stop must be called before the view ends.
+// startHash starts verifying the state hash in the background, because that reads the whole
+// database. finish waits for the result and reports it, and is run as PartHash. stop must be called
+// before the view ends.
 func (c *checker) startHash() (finish, stop func()) {
 	ctx, cancel := context.WithCancel(c.ctx)
 	tx := c.tx

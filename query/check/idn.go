@@ -23,8 +23,10 @@ func (o *objectCheck) idnTables() {
 	o.variantOrigins()
 }
 
-// variants checks that the variants of a domain can find it. A name that was imported without a table
-// may have missed a change of tables below registry.LevelIDNTables, but none since a table was loaded.
+// variants checks that a domain has the variant key by which its variants find it. It reports a
+// wrong key only for a TLD with loaded IDN tables. A name that was imported without a table may
+// have missed a change of tables below registry.LevelIDNTables, but no change since a table was
+// loaded.
 func (o *objectCheck) variants(object string, d *registry.Domain) {
 	tld := o.tlds[d.TLD]
 	if tld == nil || d.IDN.Key == "" || d.IDN.Key == policy.VariantKeyOf(tld, d.Name) || o.tx.IsRekeying(d.TLD) {

@@ -25,8 +25,9 @@ func (c *checker) indexes() {
 	})
 }
 
-// isLeftByEarlierLevels reports whether the repair deals with a wrong index row: a host under a
-// former parent, or the due time of a transfer that waited for staff.
+// isLeftByEarlierLevels reports whether a wrong index row is one that the repair after a raise of
+// the feature level fixes: a host under a former parent, or the due time of a transfer that waited
+// for staff.
 func (c *checker) isLeftByEarlierLevels(m store.IndexMismatch) bool {
 	name := registry.DomainName(m.Key)
 	switch m.Index {
@@ -40,7 +41,8 @@ func (c *checker) isLeftByEarlierLevels(m store.IndexMismatch) bool {
 	}
 }
 
-// indexedObject names the object of an index row. The id of a contact may be a person's name.
+// indexedObject names the object of an index row. It names a contact by its ROID, because the id of
+// a contact may be a person's name.
 func (c *checker) indexedObject(m store.IndexMismatch) string {
 	switch m.Kind {
 	case 0:

@@ -6,7 +6,8 @@ import (
 	"cadastre/store"
 )
 
-// moneyOnRequest checks that a request without a customer's number has the money of its ledger rows.
+// moneyOnRequest checks, for a payment request without a customer number, that the amount it counts
+// as paid equals the sum of its ledger rows.
 func (c *checker) moneyOnRequest(object string, p *registry.PaymentRequest) {
 	var paid money.Amount
 	for _, row := range c.tx.RequestPayments(p.Reference) {

@@ -5,8 +5,9 @@ import (
 	"cadastre/store"
 )
 
-// mirroredObjects checks the records of what the source of a TLD has. Those of a live TLD must be on
-// their way out, and each of a following one names an object that is or was here.
+// mirroredObjects checks the records of which hosts and contacts the source registry of a following
+// TLD has. Each record must name an object that exists or existed here. A live TLD may have such
+// records only while they are being removed.
 func (o *objectCheck) mirroredObjects() {
 	for _, tld := range o.tx.TLDs() {
 		isExpected := tld.IsFollowing() || o.hasTask(store.TaskMirrored, tld.Name)

@@ -11,8 +11,9 @@ import (
 	"cadastre/store"
 )
 
-// reservation checks and counts the ledger row by which a registrar set a price aside. The number
-// is 0 where nothing was, as for what an import brought along.
+// reservation checks the ledger row by which a registrar set a price aside, and adds it to
+// o.reserved. number is 0 if nothing was set aside, as for something pending that came with an
+// import.
 func (o *objectCheck) reservation(object string, number uint64, name registry.DomainName, payer registry.RegistrarID) {
 	if number == 0 {
 		return
@@ -56,8 +57,8 @@ func (o *objectCheck) reservedMoney() {
 	}
 }
 
-// strandedReservations returns the rows that set money aside which was neither given back nor is
-// held by anything.
+// strandedReservations returns the ledger rows that set money aside which was never given back,
+// although nothing pending needs it.
 func (o *objectCheck) strandedReservations() []store.LedgerRow {
 	open := map[uint64]store.LedgerRow{}
 	o.tx.EachLedgerRow(store.AccountReserved, func(row *store.LedgerRow) bool {

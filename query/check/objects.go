@@ -6,16 +6,17 @@ import (
 	"cadastre/store"
 )
 
-// objectCheck is the walk over all objects, with what it gathers from some for the check of others.
+// objectCheck holds the state of the walk over all objects, including what it collects from some
+// objects to check others.
 type objectCheck struct {
 	*checker
 	registrars map[registry.RegistrarID]bool
 	tlds       map[registry.DomainName]*registry.TLD
-	// hasCases reports whether any case counts for names.
+	// hasCases is set if any case may apply to a name.
 	hasCases bool
 	// awaited has the numbers of the proposals that a pending change waits for.
 	awaited map[uint64]bool
-	// reserved is what pending things have set aside, by currency.
+	// reserved is the money that pending operations have set aside, by currency.
 	reserved map[string]money.Amount
 }
 
@@ -119,7 +120,8 @@ func (o *objectCheck) org(org *registry.Org) {
 	}
 }
 
-// application does not look at the contacts and hosts that it names: it does not keep them alive.
+// application checks a launch application. It does not check the contacts and hosts that the
+// application names, because an application does not keep them from being deleted.
 func (o *objectCheck) application(a *registry.Application) {
 	object := "application " + a.ID
 	o.requireRegistrar(object, a.Domain.Sponsor)
@@ -129,7 +131,7 @@ func (o *objectCheck) application(a *registry.Application) {
 	}
 }
 
-// token does not look at the TLD: a token may outlive it.
+// token checks an allocation token. It does not check the TLD, because a token may outlive its TLD.
 func (o *objectCheck) token(t *registry.AllocationToken) {
 	if t.Registrar != "" {
 		o.requireRegistrar("an allocation token", t.Registrar)

@@ -15,7 +15,7 @@ func ownedObject(kind, name string, owner registry.RegistrarID) string {
 	return fmt.Sprintf("%s %s of %s", kind, name, owner)
 }
 
-// webhooks checks their owners, cursors and delivery logs.
+// webhooks checks the owners, cursors and delivery logs of the webhooks.
 func (o *objectCheck) webhooks() {
 	applied, _ := o.tx.Applied()
 	for _, w := range o.tx.Webhooks() {
@@ -35,7 +35,8 @@ func (o *objectCheck) webhooks() {
 	})
 }
 
-// apiTokens checks that a registrar's tokens have their person. Staff need no entry to have a token.
+// apiTokens checks that the person behind each API token of a registrar exists. Staff can have a
+// token without a person record.
 func (o *objectCheck) apiTokens() {
 	o.tx.EachLogins(func(l *registry.Logins) {
 		if !o.next() || l.Registrar == "" || len(l.APITokens) == 0 {

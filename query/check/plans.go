@@ -10,7 +10,9 @@ import (
 	"cadastre/store"
 )
 
-// plans checks that ticks find exactly the plans and moves that run, and that each plan counts its items right.
+// plans checks that the index by which ticks find running plans is exact, that each move of a
+// registrar's objects that depends on a plan has a running one, and that each plan counts its items
+// correctly.
 func (o *objectCheck) plans() {
 	running := o.tx.RunningPlans()
 	for _, number := range running {

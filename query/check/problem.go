@@ -33,7 +33,8 @@ const (
 	UnreadableRow       Kind = "unreadable-row"
 )
 
-// Problem is one thing that does not hold. It has no personal data: a contact is named by its ROID.
+// Problem is one inconsistency that a check has found. It has no personal data: a contact is named
+// by its ROID.
 type Problem struct {
 	Kind Kind `json:"kind"`
 	// Object is what the problem is about, such as "domain brand.example".
@@ -49,7 +50,7 @@ type Problem struct {
 // String returns the problem on one line, without the fix.
 func (p Problem) String() string { return fmt.Sprintf("%s: %s (%s)", p.Object, p.Message, p.Kind) }
 
-// What to do where no command helps.
+// These are general texts for Problem.Fix.
 const (
 	fixDamage = "Run cadastre check on another node. If that one is sound, replace this node. " +
 		"If all nodes agree, keep a backup and report the problem as a bug"

@@ -2,7 +2,8 @@ package check
 
 import "cadastre/registry"
 
-// registrarRecords checks what decides for whom staff give orders, and as whom a certificate logs in.
+// registrarRecords checks the registrars. In particular, there may be only one house registrar, for
+// which staff give orders, and a certificate may log in as only one registrar.
 func (o *objectCheck) registrarRecords() {
 	house := registry.RegistrarID("")
 	owners := map[string]registry.RegistrarID{}

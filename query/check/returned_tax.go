@@ -12,15 +12,18 @@ type salesKey struct {
 	month    registry.Month
 }
 
-// invoicedSales is what the documents up to some number have left of such sales.
+// invoicedSales sums up the invoices and credit notes that were read so far for the sales of one
+// salesKey.
 type invoicedSales struct {
 	left store.TaxedSums
-	// isRecovered is set if a restore lost one of them, so that they need not tell the whole story.
+	// isCorrected is set if one of the documents corrects another. isRecovered is set if a restore
+	// lost one of the documents, so that the sums may be incomplete.
 	isCorrected, isRecovered bool
 }
 
-// returnedTax checks that credit notes have not given the same tax back twice. Without one by staff, a
-// refund may exceed its invoice, because that can have had credits among its lines.
+// returnedTax checks that credit notes have not given the same tax back twice. It checks only sales
+// for which staff have issued a credit note. Otherwise a refund may rightly exceed its invoice,
+// because the invoice can have had credits among its lines.
 func (c *checker) returnedTax() {
 	all := map[salesKey]invoicedSales{}
 	last := c.tx.Books().LastInvoice

@@ -8,13 +8,14 @@ import (
 	"cadastre/store"
 )
 
-// isApplyingChecks reports whether ticks are still carrying the checks of a contact to its names.
+// isApplyingChecks reports whether ticks are still applying the checks of a contact to its names.
 func (o *objectCheck) isApplyingChecks(id registry.ContactID) bool {
 	_, found := o.tx.Task(store.TaskVerification, id.Key())
 	return found
 }
 
-// deadline checks that a deadline is still needed, and can be ended.
+// deadline checks that a domain's verification deadline is still needed, and that a check of its
+// registrant can end it.
 func (o *objectCheck) deadline(object string, d *registry.Domain) {
 	if d.Verification == nil {
 		return

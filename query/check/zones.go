@@ -11,7 +11,8 @@ import (
 	"cadastre/zone"
 )
 
-// The types of the records that follow from objects (IANA registry). The others are the signer's.
+// These are the types of the records that are derived from objects (IANA registry). The signer adds
+// the other types.
 const (
 	typeA    = 1
 	typeNS   = 2
@@ -141,8 +142,8 @@ func (z *zoneCheck) awaitsParking(tld *registry.TLD, owner registry.DomainName) 
 	return found && d.IsParkable()
 }
 
-// outdated reports wrong records. The repair publishes all hosts again, and the names whose
-// redirect has a malformed DS record.
+// outdated reports wrong records. They count as repairable for a host, and for a name whose
+// redirect has a malformed DS record, because the repair publishes those again.
 func (z *zoneCheck) outdated(object string, owner registry.DomainName, message string) {
 	isMalformed := func(ds registry.DelegationSigner) bool { return !ds.IsWellFormed() }
 	d, found := z.tx.Domain(owner)
@@ -153,7 +154,7 @@ func (z *zoneCheck) outdated(object string, owner registry.DomainName, message s
 	z.problem(WrongZone, object, "%s", message)
 }
 
-// content returns the records that follow from objects, sorted.
+// content returns those records in rrs that are derived from objects, sorted.
 func (z *zoneCheck) content(rrs []byte) ([][]byte, error) {
 	var records [][]byte
 	for len(rrs) > 0 {

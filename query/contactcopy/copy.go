@@ -18,7 +18,7 @@ import (
 	"cadastre/store"
 )
 
-// Copy is the document that the person gets. Its JSON keys are a promise.
+// Copy is the document that the person gets. Its JSON keys are a stable interface.
 type Copy struct {
 	Contact string    `json:"contact"`
 	ROID    string    `json:"roid"`
@@ -34,7 +34,8 @@ type Copy struct {
 	Looks    []Look    `json:"looks"`
 	// Mail lists what the registry has mailed to the contact lately, or is about to.
 	Mail []Mail `json:"mail"`
-	// SiteRequests are those that the contact has made, or that have led to it.
+	// SiteRequests are the requests on the site for registrants that the contact has made, or that
+	// led to its creation.
 	SiteRequests []SiteRequest `json:"site_requests"`
 	// Payments are the requests to a direct customer, with their payments and invoices.
 	Payments []invoice.PaymentRequest `json:"payment_requests,omitempty"`
@@ -102,7 +103,7 @@ type Mail struct {
 	Problem string    `json:"problem"`
 }
 
-// Look says that somebody was shown the data.
+// Look is an entry of the disclosure log: somebody was shown the data.
 type Look struct {
 	At      time.Time `json:"at"`
 	Who     string    `json:"who"`
@@ -121,8 +122,8 @@ type BulkLook struct {
 	Last  time.Time `json:"last_at"`
 }
 
-// Make records that the reader takes the copy of a contact, and then gathers it. Of several contacts
-// that had an id, the id stands for the last; a ROID stands for any.
+// Make records in the disclosure log that the reader exports a contact, and then gathers the copy.
+// An id that several contacts have had means the latest of them. A ROID can name any of them.
 func Make(ctx context.Context, tx *store.ReadTx, idOrROID string, reader *history.Reader) (*Copy, error) {
 	roid, first := find(tx, idOrROID)
 	switch {
@@ -177,7 +178,7 @@ func find(tx *store.ReadTx, idOrROID string) (registry.ROID, *store.Version) {
 	return roids[len(roids)-1], tx.FirstVersionOf(roids[len(roids)-1])
 }
 
-// gathering is a copy being made.
+// gathering holds the working state while a Copy is made.
 type gathering struct {
 	tx   *store.ReadTx
 	id   registry.ContactID
@@ -194,7 +195,8 @@ type gathering struct {
 	out     *Copy
 }
 
-// contactVersion is the contact from a time on, nil while it is deleted.
+// contactVersion is the state of the contact from the time at on. contact is nil while it is
+// deleted.
 type contactVersion struct {
 	at      time.Time
 	contact *registry.Contact
@@ -205,7 +207,7 @@ func (g *gathering) hadID(at time.Time) bool {
 	return !at.Before(g.from) && (g.succeededAt.IsZero() || at.Before(g.succeededAt))
 }
 
-// wasAt reports whether the contact existed at the time, and was as the function asks.
+// wasAt reports whether the contact existed at the given time, and satisfied is.
 func (g *gathering) wasAt(at time.Time, is func(*registry.Contact) bool) bool {
 	for _, v := range slices.Backward(g.versions) {
 		if !v.at.After(at) && v.contact != nil && is(v.contact) {
@@ -281,8 +283,8 @@ func (g *gathering) rolesIn(d *registry.Domain) []string {
 	return roles
 }
 
-// lastRolesIn returns the roles that the contact last had in a domain, none if it was another contact
-// with its id that had them.
+// lastRolesIn returns the roles that the contact last had in a domain. It returns none if the roles
+// belonged to another contact with the same id.
 func (g *gathering) lastRolesIn(domain registry.ROID) (roles []string) {
 	g.tx.VersionsBack(domain, math.MaxUint64, 0, func(v *store.Version) bool {
 		if !v.Deleted && g.hadID(v.At) {
@@ -294,7 +296,8 @@ func (g *gathering) lastRolesIn(domain registry.ROID) (roles []string) {
 }
 
 func (g *gathering) addRelated() {
-	related, _ := g.tx.RelatedContacts(g.roid) // the copy of each leads to the rest
+	// If the list is incomplete, the Copy of each related contact leads to the rest.
+	related, _ := g.tx.RelatedContacts(g.roid)
 	for _, roid := range related {
 		if first := g.tx.FirstVersionOf(roid); first != nil {
 			g.out.Related = append(g.out.Related, Related{Contact: first.Key, ROID: string(roid)})

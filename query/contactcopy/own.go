@@ -12,9 +12,10 @@ import (
 	"cadastre/store"
 )
 
-// Own is the part of a Copy that whoever reads the contact's mail may have without a check by staff.
-// A registrar can give a contact anybody's name, so it has no texts that quote the contact. Nor does
-// it reach back to when the contact had another address, or may have been another person.
+// Own is the part of a Copy that anybody who can read the contact's mail may get without a check by
+// staff. It has no texts that quote the contact, because a registrar can give a contact anybody's
+// name. Nor does it reach back to a time when the contact had another address, or may have been
+// another person.
 type Own struct {
 	Contact  string    `json:"contact"`
 	ROID     string    `json:"roid"`
@@ -22,13 +23,14 @@ type Own struct {
 	Versions []Version `json:"versions"`
 	Uses     []Use     `json:"uses"`
 	Mail     []Mail    `json:"mail"`
-	// SiteRequests are the contact's at its present address.
+	// SiteRequests are the requests that the contact made at its present address.
 	SiteRequests []SiteRequest `json:"site_requests"`
-	// Payments are those that the site shows her.
+	// Payments are the payment requests that the site shows to the contact.
 	Payments []invoice.PaymentRequest `json:"payment_requests,omitempty"`
 }
 
-// MakeOwn gathers that part. The caller has made sure who asks.
+// MakeOwn gathers the Own copy of a contact. The caller must have authenticated the person who
+// asks.
 func MakeOwn(tx *store.ReadTx, c *registry.Contact) *Own {
 	g := &gathering{tx: tx, id: c.ID, roid: c.ROID, domains: map[string][]registry.ROID{}, out: &Copy{Uses: []Use{}, Mail: []Mail{}}}
 	g.addVersions(history.OwnLook(c))
@@ -53,9 +55,10 @@ func MakeOwn(tx *store.ReadTx, c *registry.Contact) *Own {
 	}
 }
 
-// countForeignVersions returns how many of the first versions may have another person's data. A registrar
-// can write a buyer over a seller in several updates, so those count too that still have a value of the
-// seller which the contact has lost since. In doubt a version counts: staff can make the complete copy.
+// countForeignVersions returns how many of the first versions may have another person's data. A
+// registrar can overwrite a seller's data with a buyer's in several updates. So a version also
+// counts if it still has a value of the seller that the contact has lost since. In case of doubt a
+// version counts, because staff can make the complete copy.
 func (g *gathering) countForeignVersions(present *registry.Contact) (count int) {
 	own := present.LowerValuesIn(registry.AllFields)
 	ofOthers := map[string]bool{}

@@ -15,7 +15,8 @@ import (
 //go:embed page.html
 var page string
 
-// Section is a part of the copy as people read it: a table, or a sentence where that has no rows.
+// Section is a part of the copy as people read it: a table, or the sentence Empty if the table has
+// no rows.
 type Section struct {
 	Title, Empty string
 	Columns      []string
@@ -98,7 +99,8 @@ func (c *Copy) present() Section {
 	return section("Your data now", "The contact is deleted.", []string{"Field", "Value"}, data, func(f Fact) []string { return []string{label(f.Name), f.Value} })
 }
 
-// changes shows of each version the values that came or went with it.
+// changes returns the section that shows, for each version, the values that it added, changed or
+// removed.
 func (c *Copy) changes() Section {
 	var before []Fact
 	return section("Changes", "There are none.", []string{"Time", "Action", "By", "New values"}, c.Versions, func(v Version) []string {

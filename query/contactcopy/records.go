@@ -16,7 +16,7 @@ import (
 	"cadastre/store"
 )
 
-// looksStep is how many records of looks are in memory at a time.
+// looksStep is how many entries of the disclosure log are in memory at a time.
 const looksStep = 1000
 
 func (g *gathering) addMentions(ctx context.Context) {
@@ -35,8 +35,8 @@ func (g *gathering) addMentions(ctx context.Context) {
 	slices.SortStableFunc(g.out.Mentions, func(a, b Mention) int { return a.At.Compare(b.At) })
 }
 
-// isOwnContact returns a function that reports whether another contact is the same person's. A name is
-// enough only in a copy or an original.
+// isOwnContact returns a function that reports whether another contact belongs to the same person.
+// A matching name alone is enough only if that contact is a copy or an original of this one.
 func (g *gathering) isOwnContact() func(registry.ContactID) bool {
 	var she person.Person
 	for _, v := range g.versions {
@@ -55,7 +55,8 @@ func (g *gathering) isOwnContact() func(registry.ContactID) bool {
 	}
 }
 
-// isAbout reports whether a name, an id or a ROID led to the contact's data at the time.
+// isAbout reports whether subject, which is a domain name, a contact id or a ROID, led to the
+// contact's data at the given time.
 func (g *gathering) isAbout(subject string, at time.Time) (is bool) {
 	if strings.EqualFold(subject, string(g.roid)) || strings.EqualFold(subject, string(g.id)) {
 		return g.hadID(at) || strings.EqualFold(subject, string(g.roid))
@@ -145,7 +146,8 @@ func (g *gathering) addLook(d *registry.Disclosure) {
 	}
 }
 
-// isFoundBy reports whether the record is of a search for the contact's names, or of one that matched it.
+// isFoundBy reports whether the disclosure is a search for the contact's domains, or a search that
+// matched the contact.
 func (g *gathering) isFoundBy(d *registry.Disclosure) bool {
 	if d.Kind != registry.KindContact || d.GrantID == "" {
 		return false
@@ -156,7 +158,8 @@ func (g *gathering) isFoundBy(d *registry.Disclosure) bool {
 	return g.wasAt(d.At, func(c *registry.Contact) bool { return history.SearchMatches(d.Key, c) })
 }
 
-// isInDeposit reports whether the deposit had the contact. That of the only TLD has unused contacts too.
+// isInDeposit reports whether the deposit included the contact. If the registry had only one TLD,
+// its deposit included unused contacts too.
 func (g *gathering) isInDeposit(d *registry.Disclosure) bool {
 	isOther := func(tld *registry.TLD) bool { return string(tld.Name) != d.Key && !tld.CreatedAt.After(d.At) }
 	return g.isUsedIn(d.Key) || !slices.ContainsFunc(g.tx.TLDs(), isOther) && g.wasAt(d.At, func(*registry.Contact) bool { return true })
