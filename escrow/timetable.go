@@ -26,7 +26,7 @@ const (
 // a grace period or a transfer code ends. The state has no index of these objects. A nil timetable
 // records nothing.
 type timetable struct {
-	// keys has those of a day one after another, each followed by endOfKey.
+	// keys has the keys of each day's objects, concatenated, each followed by endOfKey.
 	keys map[int64][]byte
 	size int
 	// The days from first up to but excluding end are complete. When the timetable is full, the
