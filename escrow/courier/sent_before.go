@@ -5,9 +5,10 @@ import (
 	"cadastre/escrow/sealed"
 )
 
-// wasSentBefore reports whether the recipient has a deposit with the id and the resend number of
-// the file: from a person, or from before the cluster was restored. The full and the differential
-// deposit of a day have one id, which must be unique (RFC 8909 section 5.1).
+// wasSentBefore reports whether the recipient already has a deposit with the same id and resend
+// number as the file. A person may have sent it, or the cluster may have before it was restored. It
+// also looks for the other type, because the full and the differential deposit of a day have the
+// same id, which must be unique (RFC 8909 section 5.1).
 func (u *uploader) wasSentBefore(file sealed.File) bool {
 	names := []string{file.Name}
 	if other := u.fileName(); other.Type != escrow.Thin {

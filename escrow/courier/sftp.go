@@ -18,11 +18,12 @@ import (
 	"cadastre/registry/policy"
 )
 
-// maxReceivedBytes bounds what a server says in one connection, and so the memory for the list of
-// its directory: it is enough for a hundred thousand files, or to acknowledge ten gigabytes.
+// maxReceivedBytes limits how much a server may send in one connection, and so the memory for the
+// listing of its directory. It is enough to list a hundred thousand files, or to acknowledge ten
+// gigabytes.
 const maxReceivedBytes = 64 << 20
 
-// remoteDir is one on an SFTP server.
+// remoteDir is a recipient's directory on an SFTP server.
 type remoteDir struct {
 	client *sftp.Client
 	dir    string
@@ -42,7 +43,8 @@ func dialSFTP(ctx context.Context, address policy.EscrowAddress, hostKeys, keyFi
 	if err != nil {
 		return nil, failed(registry.ProblemConnect, err)
 	}
-	context.AfterFunc(ctx, func() { _ = conn.Close() }) // what matters was acknowledged
+	// the server has acknowledged all that matters, so an error is ignored
+	context.AfterFunc(ctx, func() { _ = conn.Close() })
 	bounded := boundedConn{conn, io.LimitReader(conn, maxReceivedBytes)}
 	client, err := sftplogin.Begin(bounded, address.HostPort, address.User, signer, known)
 	if err != nil {
@@ -92,7 +94,8 @@ func (r *remoteDir) put(name string, content io.Reader) error {
 	if err != nil {
 		return err
 	}
-	_, err = f.ReadFromWithConcurrency(content, 0) // a distant server is not waited for after each packet
+	// concurrent writes avoid waiting for a distant server after each packet
+	_, err = f.ReadFromWithConcurrency(content, 0)
 	if _, canSync := r.client.HasExtension("fsync@openssh.com"); canSync && err == nil {
 		err = f.Sync()
 	}

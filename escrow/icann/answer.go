@@ -12,11 +12,12 @@ import (
 
 const (
 	codeAccepted = 1000
-	// CodeFullDue refuses the report of a differential deposit on a day for a full one.
+	// CodeFullDue is the code with which ICANN refuses the report of a differential deposit on a
+	// day when a full deposit is due.
 	CodeFullDue = 2205
 )
 
-// ErrLogin means that ICANN does not let the TLD in.
+// ErrLogin means that ICANN refuses the TLD's login.
 var ErrLogin = errors.New("ICANN refuses the password of the TLD, or the address of this node")
 
 // Refusal is ICANN's answer to a report that it has read and does not accept.
@@ -30,8 +31,8 @@ func (r *Refusal) Error() string {
 	return fmt.Sprintf("ICANN refuses the report with code %d: %.300q", r.Code, r.Message)
 }
 
-// verdict returns nil only for an answer that accepts the report in so many words: a proxy's page
-// may have status 200 too.
+// verdict turns ICANN's response into an error. It returns nil only if the body explicitly accepts
+// the report, because a proxy's page may have status 200 too.
 func verdict(status int, answer []byte) error {
 	if status == http.StatusUnauthorized || status == http.StatusForbidden {
 		return fmt.Errorf("%w (HTTP status %d)", ErrLogin, status)
@@ -44,7 +45,8 @@ func verdict(status int, answer []byte) error {
 		} `xml:"result" json:"result"`
 	}
 	decode := xml.Unmarshal
-	if bytes.HasPrefix(bytes.TrimSpace(answer), []byte("{")) { // it has come where the draft says XML
+	// JSON has been seen where the draft specifies XML
+	if bytes.HasPrefix(bytes.TrimSpace(answer), []byte("{")) {
 		decode = json.Unmarshal
 	}
 	result := &response.Result

@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	// requestTimeout bounds a report with its answer: both are small.
+	// requestTimeout limits the time for sending a report and reading the answer. Both are small.
 	requestTimeout = time.Minute
 	// maxAnswerBytes is far more than a code with its message takes.
 	maxAnswerBytes = 64 << 10
@@ -30,7 +30,7 @@ const (
 // Report is a kind of report, as the interface calls it.
 type Report string
 
-// The kinds.
+// The kinds of reports.
 const (
 	Escrow       Report = "registry-escrow-report"
 	Transactions Report = "registrar-transactions"
@@ -40,28 +40,30 @@ const (
 // ErrNoPassword means that there is no file with the password of a TLD.
 var ErrNoPassword = errors.New("there is no password for ICANN")
 
-// Client reports to one address.
+// Client sends reports to ICANN's interface at URL.
 type Client struct {
 	URL string
 	// PasswordDir has a file for each TLD, named as the TLD is. It is read for each report.
 	PasswordDir string
 }
 
-// CheckURL reports whether passwords may be sent to the address: over TLS, or to this machine.
+// CheckURL returns an error unless passwords may be sent to the address: it must use TLS, or be a
+// loopback address.
 func CheckURL(address string) error {
 	u, err := url.Parse(address)
 	if err != nil || u.Hostname() == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
 		return errors.New("want an address such as https://ry-api.icann.org, without user or query")
 	}
-	ip, _ := netip.ParseAddr(u.Hostname()) // a name is no loopback address
+	ip, _ := netip.ParseAddr(u.Hostname()) // a host name gives the zero Addr, which is not loopback
 	if u.Scheme != "https" && (u.Scheme != "http" || !ip.IsLoopback()) {
 		return fmt.Errorf("%q would get passwords in the clear: want https, or http at a loopback address", address)
 	}
 	return nil
 }
 
-// Put delivers a report; id is that of the deposit, or the month (2027-03). It replaces one of the
-// same id, so that repeating it is safe. What ICANN refuses with a code is a *Refusal.
+// Put delivers a report. id is the id of the deposit, or the month (2027-03). A report replaces an
+// earlier one with the same id, so it is safe to repeat. If ICANN refuses the report with a code,
+// the error is a *Refusal.
 func (c *Client) Put(ctx context.Context, kind Report, tld registry.DomainName, id string, report []byte) error {
 	password, err := c.password(tld)
 	if err != nil {

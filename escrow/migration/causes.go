@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// maxCauses bounds the causes on the screen that need a decision, and likewise the others.
+// maxCauses limits the number of causes in a causeList. The screen shows two such lists: the causes
+// that need a decision, and the others.
 const maxCauses = 200
 
 // particulars matches what differs between findings of one cause: quoted values, and words with a
@@ -17,10 +18,11 @@ var particulars = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|[^\s"]*(?:\d|\.\w)[^\s"]
 // untranslated matches the value in a finding that asks for a translation.
 var untranslated = regexp.MustCompile(` is ("(?:[^"\\]|\\.)*"); want .* under \[values\.`)
 
-// maxValuesOfCause bounds the different values that the screen lists for such a cause.
+// maxValuesOfCause limits how many different untranslated values the screen lists for one cause.
 const maxValuesOfCause = 20
 
-// causeOf returns what the findings of one cause share. format is that of the text, if it is known.
+// causeOf returns the key that all findings with the same cause share. format is the format string
+// from which the text was made, or "" if it is not known.
 func causeOf(format, text string) string {
 	if format != "" && format != "%s" {
 		return format
@@ -55,7 +57,8 @@ func (l *causeList) add(key, example string) {
 	}
 }
 
-// countsText has one line for each cause, the most frequent first.
+// countsText returns one line for each cause, with its count and an example. The most frequent
+// cause comes first.
 func (l *causeList) countsText() string {
 	order := make([]int, len(l.keys))
 	for i := range order {

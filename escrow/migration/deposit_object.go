@@ -10,15 +10,17 @@ import (
 	"cadastre/registry"
 )
 
-// maxObjectDepth is twice what the schemas have.
+// maxObjectDepth limits how deeply the elements of an object may be nested. It is twice the depth
+// that the schemas have.
 const maxObjectDepth = 10
 
 // xmlObject is an object of the XML model while it is read.
 type xmlObject struct {
 	*record
-	// values are the texts so far of a DS record, key or host attribute.
+	// values are the texts collected so far for the current DS record, key or host attribute.
 	values []string
-	// form is the form of the open postal address, and addresses counts the addresses.
+	// form is the type, "int" or "loc", of the postal address that is being read. addresses counts
+	// the postal addresses.
 	form      string
 	addresses int
 }
@@ -31,7 +33,7 @@ func (x *document) object(e *xml.StartElement, r *record) error {
 	return nil
 }
 
-// element reads one that has begun.
+// element reads the rest of the element e, whose start tag has been read, into the object.
 func (x *document) element(o *xmlObject, e *xml.StartElement, parent string, depth int) error {
 	if depth > maxObjectDepth {
 		return fmt.Errorf("the elements of an object lie more than %d deep", maxObjectDepth)
@@ -76,7 +78,8 @@ func (o *xmlObject) begin(e *xml.StartElement, parent string) {
 	}
 }
 
-// end takes an element whose meaning depends on the one around it, and leaves the others to leaf.
+// end handles the end of an element. It stores the elements whose meaning depends on their parent,
+// and passes the others to leaf.
 func (o *xmlObject) end(e *xml.StartElement, parent, text string) {
 	name := e.Name.Local
 	switch parent {
@@ -85,7 +88,7 @@ func (o *xmlObject) end(e *xml.StartElement, parent, text string) {
 	case "postalInfo", "addr":
 		if o.kind() == registry.KindContact {
 			o.setPostal(elementField(name), o.form, printable(text))
-		} else if o.addresses == 1 { // a registrar has one here
+		} else if o.addresses == 1 { // a registrar has only one address in this registry
 			o.set(elementField(name), text)
 		}
 	case "disclose":
@@ -136,7 +139,8 @@ func (r *record) addContact(role, id string) {
 	}
 }
 
-// elementField translates the name of an element; some are called as their facts are.
+// elementField translates the name of an XML element into the name of a field for record.set. Some
+// elements have the field's name already.
 func elementField(element string) string {
 	switch element {
 	case "aName":

@@ -9,8 +9,9 @@ import (
 	"cadastre/registry"
 )
 
-// patterns reads the EPP parameters of a deposit, of which only the reserved patterns matter here:
-// <?cadastre blocked_pattern *casino*.example?>. The reserved labels of registered names come so too.
+// patterns reads the EPP parameters of a deposit. Only the reserved patterns in them matter for an
+// import, such as <?cadastre blocked_pattern *casino*.example?>. The reserved labels of registered
+// names arrive in the same form.
 func (x *document) patterns() error {
 	x.deposit.patterns = nil
 	x.deposit.hasPatterns = true
@@ -38,12 +39,14 @@ func (x *document) patterns() error {
 	return nil
 }
 
-// classStatus is the status by which the record of a reserved name tells its class. RFC 9022's own
-// state "blocked" says only that the name is not available, which holds for both classes.
+// classStatus returns the pseudo-status in which the record of a reserved name carries its class.
+// RFC 9022's own state "blocked" cannot serve: it says only that the name is not available, which
+// is true of both classes.
 func classStatus(class string) string { return "class " + class }
 
-// reservedClass returns the class for the record of a reserved name or pattern. Without one, a label
-// that is blocked here stays so.
+// reservedClass returns the class to send for the record of a reserved name or pattern. Unless the
+// record says "blocked", it returns NotReserved, which sets no class: a label that is blocked in
+// this registry then stays blocked.
 func (r *record) reservedClass() registry.ReservedClass {
 	for _, status := range r.GetStatuses() {
 		if status == classStatus(registry.ClassBlocked.String()) {

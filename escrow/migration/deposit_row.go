@@ -89,7 +89,7 @@ func (row csvRow) take(r *record, f *csvField, value string) {
 	}
 }
 
-// disclose takes a column such as flag, email or nameloc.
+// disclose stores the value of one disclosure column, such as flag, email or nameloc.
 func (r *record) disclose(field string, isSet bool) {
 	d := ensure(&r.Contact.Disclose)
 	for _, form := range []string{"int", "loc"} {

@@ -13,14 +13,16 @@ import (
 	"cadastre/registry"
 )
 
-// extra returns the name and value of one of the processing instructions of our own deposits.
+// extra returns the name and value of a processing instruction. found is true only for the
+// instructions that Cadastre writes into its deposits (see escrow.ExtraTarget).
 func extra(token xml.ProcInst) (field, value string, found bool) {
 	field, escaped, _ := strings.Cut(string(token.Inst), " ")
 	value, err := url.PathUnescape(escaped)
 	return strings.ToLower(field), value, err == nil && token.Target == escrow.ExtraTarget
 }
 
-// takeExtra takes what a deposit says of itself.
+// takeExtra stores what a processing instruction says about the deposit as a whole: its scope, and
+// what it lacks.
 func (d *deposit) takeExtra(token xml.ProcInst) {
 	switch field, value, found := extra(token); {
 	case !found:
@@ -34,7 +36,8 @@ func (d *deposit) takeExtra(token xml.ProcInst) {
 	}
 }
 
-// scopeByName completes what the document says with what its file's name does.
+// scopeByName sets the scope of a deposit from its file name, unless Cadastre wrote the deposit,
+// which then states its scope itself.
 func (d *deposit) scopeByName() {
 	name, err := escrow.ParseFileName(filepath.Base(d.file))
 	switch {
@@ -48,8 +51,8 @@ func (d *deposit) scopeByName() {
 	}
 }
 
-// wholest returns the deposits that can stand for the registry. One of a single registrar never
-// takes the place of a whole one.
+// wholest returns the deposits to use. If there is a full deposit of the whole registry, it leaves
+// out the partial deposits, so that the deposit of a single registrar never replaces a whole one.
 func (m *importer) wholest(all []*deposit) []*deposit {
 	isPart := func(d *deposit) bool { return d.scope != escrow.ScopeWhole }
 	hasWhole := slices.ContainsFunc(all, func(d *deposit) bool { return !isPart(d) && d.kind == "FULL" })
@@ -69,7 +72,7 @@ func (m *importer) wholest(all []*deposit) []*deposit {
 	return used
 }
 
-// reportScope says what the last deposit that counts lacks.
+// reportScope reports what d, the last of the deposits that are used, lacks.
 func (m *importer) reportScope(d *deposit) {
 	if m.isPartial = strings.HasPrefix(d.scope, escrow.ScopeRegistrar); m.isPartial {
 		m.loseNamed(lossPartial, nil, "%s holds only the names of the %s, not the whole registry", d.file, d.scope)

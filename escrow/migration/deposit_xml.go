@@ -22,7 +22,7 @@ import (
 const (
 	// readBytes is the size of the read buffer.
 	readBytes = 64 << 10
-	// maxUnknownKinds bounds the kinds of foreign elements that are told apart.
+	// maxUnknownKinds limits how many different unknown elements are reported.
 	maxUnknownKinds = 100
 )
 
@@ -46,8 +46,8 @@ func (m *importer) readXML(d *deposit, in io.Reader) error {
 	return nil
 }
 
-// children calls fn, which reads it to its end, for each element until the end of the one that is
-// open.
+// children calls fn for each child of the element that is open, up to that element's end. fn must
+// read the child to its end.
 func (x *document) children(fn func(*xml.StartElement) error) error {
 	for x.failed() == nil {
 		x.tokens.beginObject()
@@ -89,7 +89,8 @@ func schemaName(uri string) string {
 	return ""
 }
 
-// schemaKind returns the objects of a schema of either model, 0 if there are none to be imported.
+// schemaKind returns the kind of the objects in a schema of the XML or the CSV model, or 0 if the
+// schema has no objects to import.
 func schemaKind(schema string) registry.ObjectKind {
 	switch schema {
 	case "rdeDomain", "csvDomain":
@@ -122,7 +123,8 @@ func (x *document) root(e *xml.StartElement) error {
 		case "watermark":
 			var text string
 			err := x.tokens.decode(&text, e)
-			d.watermark, _ = timetext.ParseLayout(strings.TrimSpace(text), time.DateOnly, time.UTC) // the caller misses it
+			// after an error the watermark is zero, which readOne reports
+			d.watermark, _ = timetext.ParseLayout(strings.TrimSpace(text), time.DateOnly, time.UTC)
 			return err
 		case "deletes":
 			return x.children(func(e *xml.StartElement) error { return x.item(e, roleDeletion) })
@@ -140,7 +142,8 @@ func (x *document) item(e *xml.StartElement, as role) error {
 	switch kind := schemaKind(schema); {
 	case schema == "rdeHeader":
 		return x.header(e)
-	case schema == "rdeIDN" || schema == "csvIDN" || schema == "rdePolicy": // the TLD's policy says that here
+	case schema == "rdeIDN" || schema == "csvIDN" || schema == "rdePolicy":
+		// in this registry, the TLD's policy defines these
 		return x.tokens.skip(e)
 	case schema == "rdeEppParams":
 		return x.patterns()
@@ -161,7 +164,8 @@ func (x *document) item(e *xml.StartElement, as role) error {
 	}
 }
 
-// passOver skips an element that nothing here stands for, and says so once.
+// passOver skips an element that has no equivalent in this registry. It reports the loss once for
+// each name of an element.
 func (x *document) passOver(e *xml.StartElement) error {
 	if name := "<" + e.Name.Local + "> of " + e.Name.Space; !x.unknown[name] && len(x.unknown) < maxUnknownKinds {
 		x.unknown[name] = true
@@ -199,7 +203,8 @@ func (x *document) header(e *xml.StartElement) error {
 		}
 	}
 	for id := range registrars {
-		if len(registrars) == 1 && id != "" && !x.deposit.isOurs { // all its names are counted for one (RFC 9022 section 5.9)
+		// the header counts all domains for one registrar (RFC 9022 section 5.9)
+		if len(registrars) == 1 && id != "" && !x.deposit.isOurs {
 			x.deposit.scope = escrow.ScopeRegistrar + byIANAID + id
 		}
 	}

@@ -22,11 +22,11 @@ type Deposits struct {
 	// Files are XML documents with their CSV files beside them, tar archives, or encrypted ones
 	// with all their parts.
 	Files []string
-	// Key decrypts them. Signer, if there is one, must have signed each.
+	// Key decrypts the files. If Signer is set, it must have signed each file.
 	Key, Signer sealed.Keys
 	// RegistrarIDs is a file with rows old,new; "" for none.
 	RegistrarIDs string
-	// Encoding is that of RegistrarIDs; "" for UTF-8 or UTF-16.
+	// Encoding is the character encoding of the file RegistrarIDs, or "" for UTF-8 or UTF-16.
 	Encoding string
 }
 
@@ -39,10 +39,10 @@ type deposit struct {
 	counted                     map[registry.ObjectKind]int
 	tables                      []*csvTable
 	files                       rdecsv.Files
-	// scope is how much of the registry it holds, in the words of package escrow.
+	// scope says how much of the registry the deposit holds, such as escrow.ScopeWhole.
 	scope string
-	// isOurs says that this program wrote it, and with that the number of omitted names, "" for
-	// none, and what else it lacks.
+	// isOurs is set if Cadastre wrote the deposit. Such a deposit also states the number of names
+	// that it omits ("" for none), and what else it lacks (notHeld).
 	isOurs  bool
 	omitted string
 	notHeld []string
@@ -139,8 +139,8 @@ func (s *Deposits) checkSignature(f *os.File) error {
 	return err
 }
 
-// readMember reads the document of an archive, and keeps its other files until that has said what
-// they are.
+// readMember handles one file of an archive. It parses the XML document, and stores the other files
+// until the document has said what they are.
 func (m *importer) readMember(d *deposit, name string, file io.Reader) error {
 	if rdecsv.IsDocument(name) && d.kind == "" {
 		return m.readXML(d, file)
@@ -151,8 +151,8 @@ func (m *importer) readMember(d *deposit, name string, file io.Reader) error {
 	return d.files.Keep(m.Dir, name, file)
 }
 
-// order finds the deposits that count: the last full one, the last incremental one after it, and
-// the differential ones after those.
+// order finds the deposits to use, and ranks them: the last full deposit, the last incremental
+// deposit after it, and the differential deposits after those.
 func (m *importer) order(all []*deposit) {
 	slices.SortStableFunc(all, func(a, b *deposit) int {
 		return cmp.Or(a.watermark.Compare(b.watermark), a.after(b)-b.after(a), cmp.Compare(a.resend, b.resend))
@@ -166,7 +166,7 @@ func (m *importer) order(all []*deposit) {
 			chain = []*deposit{d}
 		case d.kind == "INCR":
 			chain = append(chain[:1], d)
-		case d.id == chain[last].id && d.kind == chain[last].kind: // made again
+		case d.id == chain[last].id && d.kind == chain[last].kind: // the same deposit was resent
 			chain[last] = d
 		default:
 			chain = append(chain, d)
@@ -212,8 +212,9 @@ func (m *importer) order(all []*deposit) {
 	}
 }
 
-// base follows prevId through the deposits, which are in order, and returns the id at which that ends:
-// that of a full deposit or a missing one, or "". An incremental deposit may name one of any kind.
+// base follows prevId back through the deposits, which must be sorted. It returns the id at which
+// the chain ends: that of a full or a missing deposit, or "". The chain has to be followed because
+// an incremental deposit may name a deposit of any kind.
 func (d *deposit) base(all []*deposit) string {
 	id := d.prevID
 	for _, earlier := range slices.Backward(all) {
@@ -224,8 +225,9 @@ func (d *deposit) base(all []*deposit) string {
 	return id
 }
 
-// after weighs why a deposit comes after another of the same watermark: it builds on that, or makes
-// it needless.
+// after returns how strong the reason is for d to sort after another deposit with the same
+// watermark. It is 2 if d builds on the other, 1 if d is a full deposit and so makes the other
+// unnecessary, and otherwise 0.
 func (d *deposit) after(other *deposit) int {
 	switch {
 	case d.kind != "FULL" && d.prevID == other.id:

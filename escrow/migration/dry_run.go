@@ -13,9 +13,10 @@ import (
 	"cadastre/zone"
 )
 
-// A dry run takes the steps of a run, and the registry judges each object by the same rules. Since nothing
-// is written, the registry is told which hosts and contacts would be missing. The new zone is the published
-// one, with the records of each object replaced by what the rules would leave of it.
+// A dry run takes the same steps as a real run, and the registry judges each object by the same
+// rules. Since nothing is written, the registry is told which hosts and contacts would be missing.
+// The new zone is predicted from the published zone, by replacing the records of each object with
+// those that the object would have after the import.
 
 func (m *importer) recordMissingHost(r *record) {
 	if m.DryRun && r.kind() == registry.KindHost && !r.GetIsRemoved() {
@@ -39,7 +40,8 @@ func (m *importer) prepareDryRun(r *record) {
 	}
 }
 
-// recordOtherUsers keeps a dry run from deleting the hosts that following TLDs outside the source use.
+// recordOtherUsers records the hosts that are used by following TLDs which are not in the source,
+// so that a dry run does not report those hosts as deleted.
 func (m *importer) recordOtherUsers() error {
 	if !m.DryRun || m.mirror == nil || m.IsRehearsed {
 		return nil
@@ -129,7 +131,8 @@ func (m *importer) noteDelegation(r *fsmpb.ImportedObject) {
 	}
 }
 
-// recordPublished sorts a record of a present zone behind the object that it comes from.
+// recordPublished adds a record of the published zone to m.published, under the key of the domain
+// or host that it comes from.
 func (m *importer) recordPublished(r *zone.Record) {
 	text := recordText(r)
 	tld := m.TLDs[m.levelOf(string(r.Owner))]
@@ -147,7 +150,8 @@ func (m *importer) recordPublished(r *zone.Record) {
 	m.keep(m.published.Add([]byte(object+"\x00"+string(r.Owner)+"\x00"+text), where))
 }
 
-// predictUnchanged notes the published records of the objects that predict has not met.
+// predictUnchanged adds to the predicted zone the published records of the objects for which
+// predict made no prediction.
 func (m *importer) predictUnchanged() error {
 	predicted := ""
 	return m.published.Each(func(key []byte, where string) error {

@@ -18,14 +18,14 @@ import (
 	"cadastre/registry"
 )
 
-// All readers say what they find as facts, with the names and in the forms that `cadastre show
-// --json` has.
+// All readers pass on what they find as facts: pairs of a field name and a value, with the names
+// and in the forms that `cadastre show --json` has.
 
-// maxQuotedChars bounds what a finding repeats of a value.
+// maxQuotedChars limits how much of a value a finding quotes.
 const maxQuotedChars = 80
 
-// set takes a fact, and reports whether objects of the kind have one of that name. An empty value
-// says nothing.
+// set stores a fact in the record, and reports whether objects of the record's kind have a field of
+// that name. An empty value is ignored.
 func (r *record) set(field, value string) bool {
 	if value = printable(value); value == "" {
 		return true
@@ -65,7 +65,8 @@ func (r *record) addProblem(text string) {
 	}
 }
 
-// assign sets a value that several facts can give. Of two that differ, neither is preferred.
+// assign sets a value that several facts can supply. If two of them differ, the record gets a
+// problem, since neither can be preferred.
 func (r *record) assign(field string, into *string, value string) {
 	if *into != "" && value != "" && *into != value {
 		r.fail(field, value, fmt.Sprintf("one value, and another column gives %.*q", maxQuotedChars, *into))
@@ -147,7 +148,8 @@ func items(value string) []string {
 	return strings.FieldsFunc(value, func(c rune) bool { return unicode.IsSpace(c) || strings.ContainsRune(`,;|{}[]"`, c) })
 }
 
-// canonicalName leaves what is no name to the check of the object's shape.
+// canonicalName returns the canonical form of a domain name. Text that is not a valid name is only
+// put in lower case and stripped of a final dot, and is refused later when the object is validated.
 func canonicalName(name string) string {
 	if canonical, err := registry.ParseTypedName(name); err == nil {
 		return string(canonical)
@@ -177,7 +179,8 @@ func (r *record) setCommon(field, value string) bool {
 	return true
 }
 
-// normalizeWord returns a word without the differences of spelling between sources.
+// normalizeWord removes the differences of spelling between sources: it puts a word in lower case
+// and NFC, and drops spaces, underscores and hyphens.
 func normalizeWord(word string) string {
 	return strings.Map(func(c rune) rune {
 		if c == ' ' || c == '_' || c == '-' {
@@ -187,7 +190,7 @@ func normalizeWord(word string) string {
 	}, norm.NFC.String(strings.ToLower(word)))
 }
 
-// spelled returns the one of the known words that is meant.
+// spelled returns the known word that equals word apart from spelling (see normalizeWord).
 func spelled[S ~string](word string, known ...S) (S, bool) {
 	wanted := normalizeWord(word)
 	if at := slices.IndexFunc(known, func(s S) bool { return strings.EqualFold(string(s), wanted) }); at >= 0 {
@@ -196,7 +199,8 @@ func spelled[S ~string](word string, known ...S) (S, bool) {
 	return "", false
 }
 
-// addStatus fails at a word that it does not know: that may have kept the name out of the zone.
+// addStatus adds a status or a grace period to the record. An unknown word is a problem and is not
+// ignored, because that status may have kept the name out of the zone.
 func (r *record) addStatus(word string) {
 	if _, isDerived := spelled(word, registry.StatusOK, registry.StatusLinked, registry.StatusInactive, "active"); isDerived {
 		return

@@ -8,7 +8,7 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-// maxProvinceCodeChars is the limit of ISO 3166-2.
+// maxProvinceCodeChars is the greatest length of a province's code in ISO 3166-2.
 const maxProvinceCodeChars = 3
 
 func (r *record) setContact(field, value string) bool {
@@ -41,8 +41,9 @@ func (r *record) setContact(field, value string) bool {
 	return true
 }
 
-// setDisclosure takes a list of fields that are shown, or one of fields that are withheld. A
-// contact has one list (RFC 5733 section 2.9), so that of both it keeps what is withheld.
+// setDisclosure stores a list of fields that are shown (isShown) or withheld. A contact can have
+// only one list (RFC 5733 section 2.9), so if the source has both, the list of withheld fields is
+// kept.
 func (r *record) setDisclosure(isShown bool, words []string) {
 	if len(words) == 0 {
 		return
@@ -66,7 +67,8 @@ func (r *record) setDisclosure(isShown bool, words []string) {
 	}
 }
 
-// postal returns the address of the form, which it adds if there is none.
+// postal returns the contact's postal information of the given form, "int" or "loc". It adds that
+// form if the contact lacks it.
 func (r *record) postal(form string) *fsmpb.PostalInfo {
 	c := r.Contact
 	for _, p := range c.GetPostal() {
@@ -110,8 +112,9 @@ func (r *record) setPostal(field, form, value string) bool {
 	return true
 }
 
-// divideAddress reads "street, city, province, postal code, country" from its end. All but city and
-// country may be missing, so that a postal code is told by a digit and a province by being a code.
+// divideAddress parses "street, city, province, postal code, country" from its end. All parts but
+// city and country may be missing. So a postal code is recognised by containing a digit, and a
+// province by being a short code in capitals.
 func divideAddress(p *fsmpb.PostalInfo, parts []string) {
 	take := func(into *string, is func(string) bool) {
 		if last := len(parts) - 1; last > 0 && is(parts[last]) {

@@ -12,7 +12,8 @@ import (
 )
 
 const (
-	// keyMark stands between a DS record and the key that it was made of.
+	// keyMark is the word that separates a DS record from the key that it was made from, in the
+	// value of the field "ds".
 	keyMark = "key"
 	// standardClass is what RFC 8748 calls the class of the usual prices.
 	standardClass = "standard"
@@ -67,8 +68,8 @@ func (r *record) setDomain(field, value string) bool {
 	return true
 }
 
-// setAgreedPrices reads "500.00 80.00 2027-03-01": the yearly price, that of a restore, and since
-// when they hold.
+// setAgreedPrices parses a value such as "500.00 80.00 2027-03-01": the yearly price, the price of
+// a restore, and the date from which they apply.
 func (r *record) setAgreedPrices(field, value string) {
 	words := append(strings.SplitN(value, " ", 3), "", "")
 	renewMinor, renewErr := parseAgreedPrice(words[0])
@@ -113,7 +114,7 @@ func periodNamed(word string) (registry.RGPStatus, bool) {
 		registry.RGPRedemptionPeriod, registry.RGPPendingRestore, registry.RGPPendingDelete)
 }
 
-// period returns that of the status, which it adds if there is none.
+// period returns the record's period with the status. It adds the period if the record lacks it.
 func (r *record) period(status registry.RGPStatus) *fsmpb.ImportedPeriod {
 	for _, p := range r.GetPeriods() {
 		if p.GetStatus() == string(status) {
@@ -147,7 +148,8 @@ func (r *record) publicKey(value string) *fsmpb.PublicKey {
 	return &fsmpb.PublicKey{Flags: uint32(keys[0].Flags), Protocol: uint32(keys[0].Protocol), Algorithm: uint32(keys[0].Algorithm), Data: keys[0].Data}
 }
 
-// wantedRecord says what was expected in the place of a record that has the error.
+// wantedRecord returns the text that says what was expected instead of a DS or DNSKEY record whose
+// parsing failed with err. data describes the record's fields.
 func wantedRecord(err error, data string) string {
 	if errors.Is(err, registry.CodeParameterPolicy) {
 		return "a record of the domain whose name is in an earlier column"

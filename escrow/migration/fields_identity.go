@@ -8,17 +8,19 @@ import (
 	"cadastre/registry"
 )
 
-// maxKindCodeBytes is the length of a code for a kind, such as "1", which is too short for an identity number.
+// maxKindCodeBytes is the greatest length of a code for a contact's kind, such as "1". A value this
+// short cannot be an identity number, so a finding may quote it.
 const maxKindCodeBytes = 2
 
-// setIdentity takes the kind of a contact and its identity number. No finding repeats the number.
+// setIdentity stores the kind of a contact or its identity number. No finding quotes the number.
 func (r *record) setIdentity(field, value string) bool {
 	switch field {
 	case "kind":
 		kind, found := spelled(strings.Replace(strings.ToLower(value), "organization", "organisation", 1), registry.ContactPerson, registry.ContactOrganisation)
 		r.Contact.Kind = string(kind)
 		if !found {
-			if strings.ContainsFunc(value, unicode.IsDigit) && len(value) > maxKindCodeBytes { // the columns may be swapped
+			// hidden, since it may be an identity number from a swapped column
+			if strings.ContainsFunc(value, unicode.IsDigit) && len(value) > maxKindCodeBytes {
 				value = "…"
 			}
 			r.fail(field, value, "person or organisation; for tables the map can translate it, under [values.kind]")

@@ -7,8 +7,9 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-// setCheck takes a check of a contact as a deposit of Cadastre has it, or the mark of an address that
-// awaits one. No finding repeats a check, because its reference may be personal data.
+// setCheck stores a check of a contact in the form that Cadastre's deposits have, or the flag for
+// an e-mail address that is not confirmed yet. No finding quotes a check, because its reference may
+// be personal data.
 func (r *record) setCheck(field, value string) bool {
 	if field == "has_unconfirmed_email" {
 		r.HasUnconfirmedEmail = r.flag(field, value)
@@ -29,13 +30,15 @@ func (r *record) setCheck(field, value string) bool {
 	return true
 }
 
-// setDeadline takes the deadline for a check of a domain's registrant as a deposit of Cadastre has it.
+// setDeadline stores the deadline for verifying a domain's registrant, in the form that Cadastre's
+// deposits have.
 func (r *record) setDeadline(field, value string) bool {
 	if field != "verification" {
 		return false
 	}
 	p, err := url.ParseQuery(value)
-	if err != nil || !p.Has("fields") || !p.Has("requested_at") || !p.Has("hold_at") && !p.Has("set_at") { // that of a redirected name has no hold
+	// the deadline of a redirected name has no hold_at
+	if err != nil || !p.Has("fields") || !p.Has("requested_at") || !p.Has("hold_at") && !p.Has("set_at") {
 		r.fail(field, value, "a deadline such as fields=name+email&requested_at=2027-03-01&hold_at=2027-03-15")
 		return true
 	}

@@ -7,8 +7,9 @@ import (
 	"cadastre/registry"
 )
 
-// zoneDeletionsAtLevel8 returns a doubt if a zone file would delete names that may have come from tables or
-// a deposit. Below registry.LevelSourceLimits only their contacts, or the last deposit, show that.
+// zoneDeletionsAtLevel8 returns a doubt (see doubts) if importing a zone file would delete names
+// that may have come from tables or a deposit. Below registry.LevelSourceLimits, the only signs of
+// such names are that the TLD has contacts or has taken a deposit.
 func (m *importer) zoneDeletionsAtLevel8(f *mirror) ([]string, error) {
 	if !m.delegations.isWholeSource() || m.has(registry.LevelSourceLimits) || f.removals == 0 {
 		return nil, nil

@@ -9,12 +9,13 @@ import (
 	"cadastre/registry"
 )
 
-// A domain gets only contacts that came with it: one that is here under the same id may be a
-// stranger. So the ids that domains name are sorted together with those of the contacts that
-// arrived. A key is the id without case, and one of these:
+// A domain gets only contacts that were imported with it, because a contact that this registry
+// already has under the same id may be a different person. To match them, the ids that domains name
+// are sorted together with the ids of the imported contacts. The sort key is the id in lower case,
+// followed by one of these suffixes:
 const (
 	linkListed  = "\x00\x00" // the line has the id of a contact in the files, whatever becomes of it
-	linkArrived = "\x00\x01" // the line has the id there and here
+	linkArrived = "\x00\x01" // the line has the id in the source and the id in this registry
 	linkNamed   = "\x00\x02" // the line has the id and the domain
 	linkROID    = "\x00\x03" // the key is a ROID, the line its object
 )
@@ -49,7 +50,8 @@ func (m *importer) recordLocalContact(r *record, outcome core.ImportOutcome) {
 	m.keep(m.links.Add([]byte(strings.ToLower(r.GetKey())+linkArrived), r.GetKey()+"\x00"+local))
 }
 
-// recordROID lets a dry run find what the registry finds when the second object comes.
+// recordROID records an object's ROID, so that a dry run finds duplicate ROIDs. In a real run, the
+// registry finds them when the second object arrives.
 func (m *importer) recordROID(r *record) {
 	if m.DryRun && r.GetRoid() != "" {
 		m.keep(m.links.Add([]byte(r.GetRoid()+linkROID), kindName(r.kind())+" "+r.GetKey()))
@@ -104,13 +106,14 @@ func (m *importer) amendLinks() error {
 	})
 }
 
-// relink replaces the ids of a domain's contacts; "" takes one out.
+// relink replaces the ids of a domain's contacts according to ids. A contact that maps to "" is
+// removed.
 func (m *importer) relink(domain *record, ids map[string]string) {
 	d := domain.GetDomain()
 	replace := func(id *string, as string, fact core.ImportFacts) {
 		if local, found := ids[*id]; found {
 			if local == "" {
-				domain.Untold |= uint32(fact) // one that an earlier import brought stays
+				domain.Untold |= uint32(fact) // so that a contact from an earlier import is kept
 				m.loseNamed(core.LossContacts, domain,
 					"without its %s contact %.*s, which is not in the files or was not taken; a name that is already here keeps the one that it has",
 					as, maxQuotedChars, *id)
