@@ -13,7 +13,9 @@ import (
 	"cadastre/registry/money"
 )
 
-// The losses that are found in the files; those that the registry finds are in package fsm.
+// A loss is a named way in which an object is imported differently from how the source has it.
+// These are the losses that are found in the files; those that the registry finds are defined in
+// package fsm.
 const (
 	lossDates       core.ImportLoss = "dates"
 	lossElements    core.ImportLoss = "elements"
@@ -42,7 +44,7 @@ func LossNames() (names []string) {
 	return names
 }
 
-// CheckLossName refuses a name that no loss has.
+// CheckLossName returns an error unless name is the name of a loss.
 func CheckLossName(name string) error {
 	if !slices.Contains(LossNames(), name) {
 		return fmt.Errorf("no loss is called %q; the names are %s", name, strings.Join(LossNames(), ", "))
@@ -50,11 +52,11 @@ func CheckLossName(name string) error {
 	return nil
 }
 
-// Due totals what time does to the imported objects, because their dates have passed.
+// Due sums up what will happen to imported objects because their dates have already passed.
 type Due struct {
 	// Expired are the names that leave the zone unless they are renewed.
 	Expired int `json:"expired"`
-	// Deleted are those whose purge, or the step before it, was put off.
+	// Deleted counts the names whose purge, or the step before the purge, was postponed.
 	Deleted int `json:"deleted"`
 	// Transferred are the objects that go to another registrar at once.
 	Transferred int `json:"transferred"`
@@ -122,7 +124,8 @@ func (m *importer) loseNamed(loss core.ImportLoss, of *record, format string, ar
 	}
 }
 
-// addLoss keeps a loss with a record, which may yet be superseded.
+// addLoss stores a loss in the record instead of reporting it at once, because a later record may
+// still supersede this one.
 func (r *record) addLoss(loss core.ImportLoss, text string) {
 	if line := string(loss) + "\t" + printable(text) + "\n"; !strings.Contains(r.loss, line) {
 		r.loss += line

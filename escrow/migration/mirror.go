@@ -15,7 +15,8 @@ import (
 // maxAhead is how far the time of a source may lie after registry time. It allows for a wrong time zone.
 const maxAhead = 24 * time.Hour
 
-// Follower is what an import into a following TLD needs beside the Registry.
+// Follower is what an import into a following TLD needs in addition to the Registry. A following
+// TLD copies another registry until it goes live.
 type Follower interface {
 	// List returns a page of what the TLD holds.
 	List(ctx context.Context, request *followed.Request) (*followed.Page, error)
@@ -25,19 +26,22 @@ type Follower interface {
 	Confirm(question string) error
 }
 
-// mirror is the part of an import that makes a following TLD equal to the source.
+// mirror holds the state for one following TLD, which the import makes equal to the source.
 type mirror struct {
 	tld *registry.TLD
 	// continues is the id of the deposit that the source builds on; "" if the source is complete.
 	continues string
 	// run is the number of the import once it has begun.
 	run uint64
-	// names is how many the TLD had before, and removals how many of those the source has deleted.
+	// names is the number of names that the TLD had before the import, and removals the number of
+	// those that the source has deleted.
 	names, removals uint64
 	isPattern       map[string]bool
-	// newNames has the hosts that differential deposits rename, by the name that they have here.
+	// newNames maps the name that a host has in this registry to its new name, for the hosts that
+	// differential deposits rename.
 	newNames map[string]string
-	// untracedHost is one that they may rename, in a TLD whose host attributes have no ROID to tell.
+	// untracedHost is a host that the differential deposits may rename. In a TLD with host
+	// attributes, there is no ROID that would tell.
 	untracedHost string
 	// inSource counts the objects of the source that belong on some of the TLD's lists.
 	inSource map[followed.List]uint64
@@ -46,9 +50,10 @@ type mirror struct {
 // isDifferential reports whether the source has only the changes since the last import.
 func (m *importer) isDifferential() bool { return m.mirror != nil && m.mirror.continues != "" }
 
-// continueLast drops the deposits that a following TLD has taken already from a chain without a full
-// one, and checks that the others continue them. The last may come again as it was. An incremental
-// deposit continues nothing but its full one.
+// continueLast handles a chain of only differential deposits for a following TLD. It drops the
+// deposits that the TLD has taken already, and checks that the others continue from them. The last
+// deposit taken may be imported again if it is unchanged. Any other chain is returned as it is,
+// since an incremental deposit builds only on its full deposit.
 func (m *importer) continueLast(chain []*deposit) []*deposit {
 	tld := m.TLDs[registry.DomainName(chain[0].tld)]
 	hasOtherKind := slices.ContainsFunc(chain, func(d *deposit) bool { return d.kind != "DIFF" })
@@ -74,7 +79,8 @@ func (m *importer) continueLast(chain []*deposit) []*deposit {
 	return chain[max(at, 0):]
 }
 
-// findMirror finds out whether the files are for a following TLD.
+// findMirror determines whether the files are for following TLDs, and if so sets m.mirror and
+// m.mirrors.
 func (m *importer) findMirror() error {
 	maps.Copy(m.parents, m.tlds)
 	names := slices.Sorted(maps.Keys(m.parents))
@@ -153,8 +159,9 @@ func (m *importer) storedHostName(roid string) (name string) {
 	return name
 }
 
-// leaveStoredName deletes the name that a host has here, if differential deposits delete or rename the
-// host. records are the host's, the latest first, and name is the one that it has in the end.
+// leaveStoredName frees the name that a host has in this registry, if differential deposits delete
+// or rename the host. records are the host's records, the latest first. name is the host's name
+// after all deposits, or "" if it is deleted.
 func (m *importer) leaveStoredName(records []*record, name string) {
 	first := records[0]
 	for _, r := range records {
@@ -182,7 +189,8 @@ func (m *importer) leaveStoredName(records []*record, name string) {
 	}
 }
 
-// beginRun asks about what looks like the wrong files, and then tells the registry that they come.
+// beginRun asks the operator to confirm each sign that the files are the wrong ones, and then
+// records in the registry that an import begins.
 func (m *importer) beginRun() error {
 	var doubts []string
 	for _, f := range m.mirrors {
@@ -242,8 +250,9 @@ func (m *importer) endRunOf(f *mirror) error {
 	return m.Follower.Record(m.ctx, end)
 }
 
-// carryMisfits counts the misfits for the end of an import. A differential deposit does not show whether
-// the objects of earlier ones fit by now, so they count until a complete source is read back.
+// carryMisfits sets the counts of misfits in the command that ends an import. A differential
+// deposit does not show whether the objects of earlier deposits fit by now, so their misfits keep
+// counting until a complete source has been read back.
 func (m *importer) carryMisfits(end *fsmpb.ImportRun) {
 	last := m.mirror.tld.Following
 	transient := uint64(m.summary.transient)

@@ -58,13 +58,15 @@ func (f *mirror) countInSource(r *record) {
 	}
 }
 
-// unusualDrops finds what an empty table or column would take away from the names that stay.
+// unusualDrops returns a doubt for each kind of data of which the TLD has far more than the files.
+// That is the sign of an empty table or column, which would take data away from the names that
+// stay.
 func (m *importer) unusualDrops(f *mirror) (doubts []string, _ error) {
 	for _, c := range []struct {
 		list followed.List
 		kind registry.ObjectKind
 		fact core.ImportFacts
-		// explained is how many may go with the deleted names.
+		// explained is how large a drop the deleted names can account for.
 		explained uint64
 		what      string
 	}{

@@ -7,10 +7,11 @@ import (
 	"cadastre/registry"
 )
 
-// Tables and zone files may have several levels, such as xx and co.xx. Here each is a TLD that follows by
-// itself, so a run hands every object to the TLDs that it concerns.
+// Tables and zone files may contain several levels, such as xx and co.xx. In this registry each
+// level is a separate following TLD, so a run hands each object to the TLDs that it concerns.
 
-// followTogether reports whether one run can import all the TLDs. A deposit is of one TLD.
+// followTogether reports whether one run can import all the TLDs. They must all be following and
+// share their last label, and the source must not be a deposit, since a deposit is of one TLD.
 func (m *importer) followTogether(names []registry.DomainName) bool {
 	return len(m.summary.Deposits) == 0 && !slices.ContainsFunc(names, func(name registry.DomainName) bool {
 		return !m.TLDs[name].IsFollowing() || name.AncestorWithLabels(1) != names[0].AncestorWithLabels(1)
@@ -33,7 +34,8 @@ func (m *importer) concerns(f *mirror, r *record) bool {
 	return r.kind() == registry.KindContact || r.kind() == registry.KindHost && r.GetIsRemoved() || m.mirrorOf(r) == f
 }
 
-// askMirrors returns one answer for each record.
+// askMirrors sends each record to the following TLDs that it concerns, and merges their answers
+// into one answer for each record.
 func (m *importer) askMirrors(records []*record, mode Mode) ([]answer, error) {
 	merged := make([]answer, len(records))
 	for _, f := range m.mirrors {
@@ -58,8 +60,8 @@ func (m *importer) askMirrors(records []*record, mode Mode) ([]answer, error) {
 	return merged, nil
 }
 
-// replaces reports whether an answer says more than that of an earlier TLD. The first TLD that has an
-// object writes it, and the last deletes it.
+// replaces reports whether an answer about an object says more than the answer of an earlier TLD.
+// Of the TLDs that share an object, the first writes it and the last deletes it.
 func (a answer) replaces(earlier answer) bool {
 	switch earlier.outcome {
 	case 0:

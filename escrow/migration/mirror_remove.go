@@ -10,15 +10,18 @@ import (
 	"cadastre/registry/policy"
 )
 
-// What a following TLD holds is sorted in with the records of the source. An object for which the
-// source has no record is deleted. One whose record cannot be read stays as it is. A damaged
-// row could be about any object, so none of its kind is deleted for being absent.
+// This file finds what to delete from a following TLD. The objects that the TLD holds are sorted
+// together with the records of the source. An object for which the source has no record is deleted.
+// An object whose record cannot be read stays as it is. A damaged row could be about any object, so
+// no object of its kind is deleted for being absent.
 
-// A run may always delete fewRemovals names. It asks before it deletes more than one in removalShare.
+// fewRemovals is the number of names that a run may always delete. Beyond that, it asks before it
+// deletes more than one name in removalShare.
 const fewRemovals, removalShare = 10, 10
 
-// usualRemovals is the limit of the zone's publication, but less for a TLD so small that this would
-// let it be emptied.
+// usualRemovals returns how many names a run may delete without asking. It is the limit that
+// applies to publishing the zone, but lower for a TLD so small that this limit would let it be
+// emptied.
 func (f *mirror) usualRemovals() uint64 {
 	return min(policy.MaxRemoved(f.tld, f.names), max(fewRemovals, f.names/removalShare))
 }
@@ -37,8 +40,9 @@ func (m *importer) isUncertain(kind registry.ObjectKind) bool {
 	return m.damaged[kind] || m.damaged[registry.KindDomain]
 }
 
-// listStored adds a record for each object that the source ought to have. For a differential deposit
-// those are the names that time would have changed here.
+// listStored adds a record with roleHeld for each object that the TLD holds and that the source
+// therefore ought to have. For a differential deposit, these are the names that the passing of time
+// would have changed in this registry.
 func (m *importer) listStored(f *mirror) error {
 	at := m.place("."+string(f.tld.Name), 0)
 	isWhole := !m.isDifferential()
@@ -106,8 +110,8 @@ func (m *importer) resolveAbsent(records []*record) {
 	}
 }
 
-// withoutStored takes the record of a host that is here out of a group, and queues the host's deletion
-// if nothing else is left.
+// withoutStored removes from a host's records the one with roleHeld, which says that the TLD has
+// the host. If no other record is left, it queues the host's deletion.
 func (m *importer) withoutStored(records []*record) []*record {
 	last := len(records) - 1
 	if last < 0 || records[last].role != roleHeld {
@@ -137,7 +141,7 @@ func (m *importer) sendAbsent() error {
 	return nil
 }
 
-// addAbsent takes the records of an object that the source lacks.
+// addAbsent queues the object that the source lacks for sending, given all its records.
 func (o *outbox) addAbsent(records []*record) error {
 	at := slices.IndexFunc(records, func(r *record) bool { return r.role != roleMissing })
 	if at < 0 {

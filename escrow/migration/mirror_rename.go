@@ -7,11 +7,13 @@ import (
 	"cadastre/registry"
 )
 
-// A differential deposit need not list the users of a host that it renames. So the host has to move,
-// and take them along, before another one inherits its name.
+// A differential deposit need not list the domains that use a host which it renames. So the host
+// has to be renamed first, which takes those domains along, before another host takes over its old
+// name.
 
-// mayHideRenaming reports whether names here may have the host as an attribute under another name. They
-// cannot if it is newer than the last import, and this program's deposits list the users.
+// mayHideRenaming reports whether domains in this registry may have the host as a host attribute
+// under another name. They cannot if the host is newer than the last import. Nor does it matter for
+// deposits that Cadastre wrote, since those list the domains that use the host.
 func (m *importer) mayHideRenaming(host *record) bool {
 	tld := m.mirror.tld
 	isRepeated := m.depositID == m.mirror.continues
@@ -47,7 +49,8 @@ func (m *importer) takesVacatedName(r *record) bool {
 	return m.mirror != nil && r.kind() == registry.KindHost && m.mirror.newNames[r.GetKey()] != ""
 }
 
-// sendHeirs sends the hosts that take vacated names, each after the one that had its name.
+// sendHeirs sends the hosts that take over a name which another host vacates. Each is sent after
+// the host that had its name.
 func (m *importer) sendHeirs(out *outbox, heirs map[string]*record) error {
 	for {
 		free := slices.DeleteFunc(slices.Sorted(maps.Keys(heirs)), func(name string) bool { return heirs[m.mirror.newNames[name]] != nil })

@@ -12,7 +12,8 @@ import (
 type FollowingSummary struct {
 	TLD  registry.DomainName `json:"tld"`
 	AsOf time.Time           `json:"as_of"`
-	// PolicyDifferences counts what the policy here would have decided otherwise.
+	// PolicyDifferences counts the cases that this registry's policy would have decided differently
+	// from the source.
 	PolicyDifferences int     `json:"policy_differences"`
 	Deleted           Deleted `json:"deleted"`
 	// Undelegated counts the names that a zone file lacks, and that leave the zone but stay registered.

@@ -50,13 +50,15 @@ func (m *importer) followedSource(f *mirror) *fsmpb.FollowedSource {
 	}
 }
 
-// isLimitedToZone reports whether the source is a zone file, and the registry keeps what that cannot show.
+// isLimitedToZone reports whether the source is only a zone file, and the registry keeps the data
+// that a zone file cannot show.
 func (m *importer) isLimitedToZone() bool {
 	return m.delegations.isWholeSource() && m.has(registry.LevelSourceLimits)
 }
 
-// mergeResult replaces what a check said about the changed objects with what became of them. Only
-// the check compares policies, so those findings stay.
+// mergeResult merges the result of a write into the result of the preceding check. For the changed
+// objects, the write's outcomes and findings replace those of the check. Only the check compares
+// policies, so its findings about the policy stay.
 func mergeResult(check, written *fsmpb.Result) {
 	check.Errors = slices.DeleteFunc(check.Errors, func(e *fsmpb.FieldError) bool {
 		return isChange(check.GetImported()[e.GetObject()]) && e.GetField() != string(core.LossPolicy)
@@ -75,7 +77,8 @@ func mergeResult(check, written *fsmpb.Result) {
 	slices.SortStableFunc(check.Errors, func(a, b *fsmpb.FieldError) int { return int(a.GetObject()) - int(b.GetObject()) })
 }
 
-// mirrorReserved sends reserved names as objects, so that the registry knows them to be the source's.
+// mirrorReserved sends reserved names to a following TLD as imported objects, so that the registry
+// knows that they come from the source.
 func (m *importer) mirrorReserved(records []*record) error {
 	out := &outbox{importer: m}
 	for _, r := range records {

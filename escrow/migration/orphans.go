@@ -10,7 +10,8 @@ import (
 	"cadastre/registry/policy"
 )
 
-// recordGlue sorts the addresses of an imported host in with the domain above it.
+// recordGlue adds the addresses of an imported host to m.domains, under the name of its
+// superordinate domain.
 func (m *importer) recordGlue(host *record) {
 	if above := m.superordinate(host.GetKey()); above != "" && len(host.GetHost().GetAddresses()) > 0 {
 		glue := host.sibling(registry.KindHost, host.GetKey(), roleGlue)
@@ -23,12 +24,14 @@ func (m *importer) recordGlue(host *record) {
 // To learn whether a name is free, it asks what an import of it would do.
 type parentCheck struct {
 	*importer
-	// names wait for that answer, and hosts has the hosts below each.
+	// names are the names that are still to be asked about, and hosts[i] has the hosts below
+	// names[i].
 	names []*fsmpb.ImportedObject
 	hosts [][]*record
 }
 
-// add takes the records of one domain. One with roleHeld says that this run deletes it.
+// add checks the hosts in the records of one domain. A record with roleHeld means that this run
+// deletes the domain.
 func (p *parentCheck) add(records []*record) error {
 	hosts := slices.DeleteFunc(slices.Clone(records), func(r *record) bool { return r.role != roleGlue })
 	if isDeleted := records[len(records)-1].role == roleHeld; isDeleted || len(hosts) == 0 || records[0].role == roleObject {

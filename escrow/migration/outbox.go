@@ -13,21 +13,21 @@ import (
 )
 
 const (
-	// callObjects are handed over at once: enough that the wait for the disk does not count, few
-	// enough that registrars' commands get between.
+	// callObjects is the number of objects sent in one call. It is large enough that the wait for
+	// the disk does not matter, and small enough that registrars' commands get in between.
 	callObjects = 500
-	// callBytes keeps a call well below what a node takes.
+	// callBytes limits the size of a call, and keeps it well below what a node accepts.
 	callBytes = 256 << 10
-	// maxCallsInFlight lets one be made ready and written to the log while another is applied.
+	// maxCallsInFlight lets one call be prepared and written to the log while another is applied.
 	maxCallsInFlight = 2
 )
 
-// outbox hands objects over, some hundred at a time.
+// outbox sends objects to the registry in batches of a few hundred.
 type outbox struct {
 	*importer
 	// isReadBack is set if the objects are only compared.
 	isReadBack bool
-	// after, if set, is told of each object that is in the registry, or would be.
+	// after, if set, is called for each object that is in the registry after the call, or would be.
 	after   func(*record, core.ImportOutcome)
 	waiting []*record
 	bytes   int
@@ -54,7 +54,8 @@ func (o *outbox) queue(r *record) error {
 	return o.send(maxCallsInFlight - 1)
 }
 
-// prepareCorrection says what a correction is to leave alone, in a command that the cluster takes.
+// prepareCorrection marks the facts that the source does not tell, so that correcting an existing
+// object leaves them alone. It also drops what the cluster's feature level does not support.
 func (o *outbox) prepareCorrection(r *record) {
 	r.Untold, r.Premium = r.GetUntold()|uint32(o.omitted[r.kind()]), o.Premium && r.kind() == registry.KindDomain
 	switch r.role {
@@ -86,7 +87,7 @@ func (o *outbox) prepareCorrection(r *record) {
 // flush returns when all that was added has been answered.
 func (o *outbox) flush() error { return o.send(0) }
 
-// call is one to the registry; answers and err are set when ended is closed.
+// call is one call to the registry. Its answers and err are set by the time ended is closed.
 type call struct {
 	records []*record
 	ended   chan struct{}
@@ -158,8 +159,9 @@ func splitResult(c *fsmpb.ObjectImport, result *fsmpb.Result) []answer {
 	return answers
 }
 
-// send hands over what waits, and settles calls until so many are left. It only asks as long as
-// nothing was new, so that what an earlier run did is not written to the log again.
+// send sends the waiting records, and then handles the answers to calls until at most left calls
+// are outstanding. Until a batch would change something, it only checks the records without writing
+// them, so that what an earlier run did is not written to the log again.
 func (o *outbox) send(left int) error {
 	if len(o.waiting) > 0 {
 		c := o.begin(o.waiting)
@@ -196,7 +198,8 @@ func isChange(b byte) bool {
 	return outcome == core.ImportCreated || outcome == core.ImportCorrected || outcome == core.ImportRemoved
 }
 
-// call returns an outcome for each object, or an error.
+// call sends the commands to the registry. It returns an error unless each command succeeds and has
+// an outcome for each of its objects.
 func (m *importer) call(commands []*fsmpb.ObjectImport, source *fsmpb.FollowedSource, mode Mode) ([]*fsmpb.Result, error) {
 	for _, c := range commands {
 		c.Source = source
@@ -216,7 +219,7 @@ func (m *importer) call(commands []*fsmpb.ObjectImport, source *fsmpb.FollowedSo
 	return results, nil
 }
 
-// settle takes the answer about an object.
+// settle handles the registry's answer about an object.
 func (o *outbox) settle(r *record, a answer) {
 	if o.isReadBack {
 		o.reportDifferences(r, a)

@@ -12,11 +12,12 @@ import (
 	"cadastre/registry/policy"
 )
 
-// maxRecentHosts is the number of recent hosts whose references are not sorted again: most names
-// have the servers of a few providers.
+// maxRecentHosts is the number of recently named hosts for which no further reference is recorded.
+// This saves much sorting, since most names use the servers of a few providers.
 const maxRecentHosts = 4096
 
-// prepare gives an object the form that it has here, and notes what it names.
+// prepare converts an object to the form that it has in this registry, and records the objects that
+// it refers to.
 func (m *importer) prepare(r *record) {
 	m.recordListedContact(r)
 	if r.kind() == registry.KindContact && (r.problem == "" || len(r.GetContact().GetPostal()) > 0) {
@@ -24,7 +25,7 @@ func (m *importer) prepare(r *record) {
 	}
 	if r.problem != "" {
 		m.refuse(r, strings.Split(r.problem, "\n")...)
-		if r.kind() == registry.KindHost { // no empty one is to be made in its place
+		if r.kind() == registry.KindHost { // keeps an empty host from being created in its place
 			m.keep(m.named.add(r.group(), r.sibling(registry.KindHost, r.GetKey(), roleDeletion)))
 		}
 		return
@@ -80,8 +81,9 @@ func (m *importer) prepareDomain(r *record) {
 	m.keep(m.domains.add(r.GetKey(), r))
 }
 
-// checkOwnServers tells of a delegation above a name server of the registry. Resolvers then ask the
-// servers of that domain for its address.
+// checkOwnServers asks for a decision if the domain is delegated and one of the registry's own name
+// servers lies under it. Resolvers would then ask that domain's servers for the address of the
+// registry's server.
 func (m *importer) checkOwnServers(r *record) {
 	if len(r.GetDomain().GetNameServers()) == 0 {
 		return
@@ -101,8 +103,8 @@ func (m *importer) checkOwnServers(r *record) {
 	}
 }
 
-// mayRemoveGlue reports whether a host attribute loses its addresses if the files have none for it. That
-// takes a following TLD, and files that have all addresses.
+// mayRemoveGlue reports whether a host attribute loses its addresses if the files have none for it.
+// That happens only in a following TLD, and only if the files have all addresses.
 func (m *importer) mayRemoveGlue() bool {
 	const host = registry.KindHost
 	return m.mirror != nil && !m.isDifferential() && m.complete[host] && !m.damaged[host] && m.omitted[host]&core.FactAddresses == 0
@@ -145,7 +147,8 @@ func (m *importer) prepareServers(r *record, tld *registry.TLD) {
 	}
 }
 
-// keepIfLive leaves facts of a name as they are here, unless its TLD follows: then it takes the usable values.
+// keepIfLive marks facts of a domain so that the import leaves them as they are in this registry.
+// It does nothing for a following TLD, which takes the usable values from the source instead.
 func (m *importer) keepIfLive(r *record, facts core.ImportFacts) {
 	if m.mirror == nil {
 		r.Untold |= uint32(facts)
@@ -162,8 +165,8 @@ func (m *importer) superordinate(host string) string {
 	return ""
 }
 
-// mentionHosts sees to it that there will be a host for each name server, whether the source has
-// one or not.
+// mentionHosts records a mention of each of the domain's name servers, so that a host object is
+// created for it even if the source has none.
 func (m *importer) mentionHosts(r *record) {
 	mention := func(name string, as role, addresses [][]byte) {
 		host := r.sibling(registry.KindHost, name, as)
@@ -192,7 +195,8 @@ func isPhase(p *fsmpb.ImportedPeriod) bool {
 	return status == registry.RGPRedemptionPeriod || status == registry.RGPPendingRestore || status == registry.RGPPendingDelete
 }
 
-// preparePeriods gives each period an end. Other registries' deposits say only that one runs.
+// preparePeriods gives each of a domain's periods an end. Other registries' deposits say only that
+// a period is running.
 func (m *importer) preparePeriods(r *record, tld *registry.TLD) {
 	input := r.GetPeriods()
 	phaseEndsAtMs := int64(0)
@@ -221,7 +225,8 @@ func (m *importer) preparePeriods(r *record, tld *registry.TLD) {
 		}
 		start, days := m.beginningOf(r, registry.RGPStatus(p.GetStatus()), tld)
 		end := policy.AddDays(start, days)
-		if start.After(m.asOf) || !end.After(m.asOf) { // the date was not that of its beginning: nobody is to lose a day
+		// the date cannot be the period's start, so give the full period: nobody is to lose a day
+		if start.After(m.asOf) || !end.After(m.asOf) {
 			end = policy.AddDays(m.asOf, days)
 		}
 		p.EndsAtMs, p.IsEstimated = end.UnixMilli(), m.has(registry.LevelFollowing)
@@ -229,8 +234,9 @@ func (m *importer) preparePeriods(r *record, tld *registry.TLD) {
 	}
 }
 
-// beginningOf returns when a period began at the latest, and how long it is here. The time of the last
-// update says nothing: not every registry sets it with a renewal or a deletion.
+// beginningOf returns the latest time at which a period can have begun, and its length in this
+// registry. It does not use the time of the last update, because not every registry sets that at a
+// renewal or a deletion.
 func (m *importer) beginningOf(r *record, status registry.RGPStatus, tld *registry.TLD) (start time.Time, days uint32) {
 	at := func(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
 	p := &tld.Policy

@@ -12,8 +12,9 @@ import (
 	"cadastre/registry/idn/unicode15"
 )
 
-// prepareContact gives a contact the form of EPP, and names what every later deposit would be
-// faulted for. What keeps it from being imported is added to its problems.
+// prepareContact converts a contact to the form that EPP requires, and reports the values that
+// escrow agents would object to in every later deposit. Anything that prevents the import is added
+// to the record's problems.
 func (m *importer) prepareContact(r *record) {
 	c := r.GetContact()
 	if len(c.GetPostal()) == 0 {
@@ -58,7 +59,8 @@ func (m *importer) prepareContact(r *record) {
 	}
 }
 
-// requireValue adds a problem to a contact that lacks a value for which the map has no stand-in.
+// requireValue fills an empty value with the default from the map (see tableMap). If the map has
+// none, it adds a problem to the contact.
 func (m *importer) requireValue(r *record, field string, value *string) {
 	m.standIn(r, field, value)
 	if *value == "" {
@@ -67,7 +69,8 @@ func (m *importer) requireValue(r *record, field string, value *string) {
 	}
 }
 
-// standIn gives an empty value what the map has for it.
+// standIn fills an empty value with the map's default for the field, if the map has one, and writes
+// a note about it.
 func (m *importer) standIn(r *record, field string, value *string) {
 	if *value != "" {
 		return
@@ -78,8 +81,8 @@ func (m *importer) standIn(r *record, field string, value *string) {
 	m.note(r, "it has no %s, and gets %q from the map", field, *value)
 }
 
-// prepareEmail divides a list of addresses, which some registries allow. A contact has room for
-// two (RFC 9873).
+// prepareEmail splits a list of e-mail addresses, which some registries allow in one field. A
+// contact has room for two addresses (RFC 9873).
 func (m *importer) prepareEmail(r *record) {
 	c := r.GetContact()
 	if address, err := registry.ParseTypedMailAddress(c.GetEmail()); err == nil && !escrow.IsEmail(c.GetEmail()) {
@@ -100,8 +103,9 @@ func (m *importer) prepareEmail(r *record) {
 	}
 }
 
-// preparePhones writes +49 221 1234-5 and +492211234 as EPP has them. A number whose country
-// cannot be told is not worth its object.
+// preparePhones converts numbers such as +49 221 1234-5 and +492211234 to EPP's form. A number
+// whose country cannot be determined is dropped and reported, which is better than refusing its
+// object.
 func (m *importer) preparePhones(r *record, numbers ...*string) {
 	for _, number := range numbers {
 		if number == nil || *number == "" {
@@ -112,7 +116,8 @@ func (m *importer) preparePhones(r *record, numbers ...*string) {
 		if err != nil {
 			m.loseNamed(lossPhone, r, "without the number %.*q, which is not of the form +49.2211234 (RFC 5733 section 2.5)", maxQuotedChars, *number)
 		} else if doubt = cmp.Or(registry.PhoneNumberDoubt(whole), doubt); doubt != "" {
-			m.loseNamed(lossPhone, r, "the number %.*q becomes %s; "+doubt, maxQuotedChars, *number, written) // each doubt is a cause of its own
+			// doubt is part of the format, so that each doubt counts as a separate cause
+			m.loseNamed(lossPhone, r, "the number %.*q becomes %s; "+doubt, maxQuotedChars, *number, written)
 		}
 		*number = written
 	}

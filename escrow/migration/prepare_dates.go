@@ -4,11 +4,12 @@ import (
 	"time"
 )
 
-// lastYear is the last that the registry stores. Other systems write 9999 for "never".
+// lastYear is the last year that the registry can store. Other systems write 9999 for "never".
 const lastYear = 9000
 
-// prepareDates leaves out dates of the past that lie in the future, as when a year of two digits
-// was read into the wrong century. Every deposit until then would be faulted for them.
+// prepareDates drops the dates of creation, update and transfer that lie in the future, as happens
+// when a two-digit year is read into the wrong century. Otherwise every deposit until that date
+// would be faulted for them.
 func (m *importer) prepareDates(r *record) {
 	latest := max(m.asOf.UnixMilli(), m.Now.UnixMilli())
 	for _, field := range []string{"created_at", "updated_at", "transferred_at"} {
@@ -24,7 +25,8 @@ func (m *importer) prepareDates(r *record) {
 	}
 }
 
-// prepareExpiry gives a date to a name that never expires, and reports whether it has one.
+// prepareExpiry gives an expiry date to a domain that has none or that never expires, and reports
+// whether the domain then has a date.
 func (m *importer) prepareExpiry(r *record) bool {
 	text := ""
 	if r.GetExpiresAtMs() == 0 {

@@ -13,15 +13,17 @@ import (
 	"cadastre/zone"
 )
 
-// Handing an object over gives the counts, notes, and what time will do to it. Whether it is here as
-// the source has it is asked afterwards, so that a difference is reported until it is gone. A dry run
-// has only the first answer.
+// The answer to sending an object supplies the counts, the notes, and what the passing of time will
+// do to the object. Whether the registry has the object as the source has it is asked afterwards,
+// in the read-back, so that each run reports a difference until it is gone. A dry run has only the
+// first answer.
 
 // answer is what the registry says about one object.
 type answer struct {
 	outcome core.ImportOutcome
 	remarks []*fsmpb.FieldError
-	// forecast is what a dry run would leave of the object, as fsmpb.Result has it.
+	// forecast is the object as it would be after the import. Only a dry run gets it, from
+	// fsmpb.Result.
 	forecast *fsmpb.ImportedObject
 }
 
@@ -41,7 +43,8 @@ func (a answer) lastRemark() string {
 	return a.remarks[len(a.remarks)-1].GetReason()
 }
 
-// isForecast reports whether a loss is about what time does, and no difference from the source.
+// isForecast reports whether a loss is about what the passing of time will do, rather than about a
+// difference from the source.
 func isForecast(loss core.ImportLoss) bool {
 	return loss == core.LossExpired || loss == core.LossDeletion || loss == core.LossDueTransfer || loss == core.LossRenewal || loss == core.LossPolicy
 }
@@ -106,7 +109,8 @@ func (m *importer) readBack() error {
 	wasRemoved := false
 	err := m.sent.Each(func(key []byte, line string) error {
 		r, err := decodeRecord(key, []byte(line))
-		if err == nil && r.GetIsRemoved() != wasRemoved { // a host can come both ways, and a command has each object once
+		// a host can be both sent and removed, and a command may have each object only once
+		if err == nil && r.GetIsRemoved() != wasRemoved {
 			wasRemoved, err = r.GetIsRemoved(), out.flush()
 		}
 		if err != nil {
@@ -120,7 +124,7 @@ func (m *importer) readBack() error {
 	return out.flush()
 }
 
-// reportDifferences reports how an object is not here as the source has it.
+// reportDifferences reports how an object in the registry differs from the source.
 func (m *importer) reportDifferences(r *record, a answer) {
 	differs := !m.DryRun && a.isChange()
 	switch {
@@ -158,7 +162,8 @@ func (m *importer) reportDifferences(r *record, a answer) {
 	}
 }
 
-// reportLoss leaves a host without addresses to the comparison of zones, which knows whether it had glue.
+// reportLoss reports a loss that the registry found. For a host without addresses it writes only a
+// note if the zones are compared, because that comparison knows whether the host had glue.
 func (m *importer) reportLoss(r *record, loss core.ImportLoss, text string) {
 	isOnlyNamed := r.role == roleMention || r.GetIsRemoved()
 	if loss == core.LossAddresses && isOnlyNamed && m.isCompared(registry.DomainName(r.GetKey())) &&
@@ -169,12 +174,14 @@ func (m *importer) reportLoss(r *record, loss core.ImportLoss, text string) {
 	m.loseNamed(loss, r, "%s", text)
 }
 
-// counts is false for the missing addresses of a host below another TLD, unless the files had some.
+// counts reports whether a loss is to be reported. Missing addresses of a host below another TLD
+// are not, unless the files had addresses for that host.
 func (m *importer) counts(r *record, loss core.ImportLoss) bool {
 	return loss != core.LossAddresses || r.role == roleForeign || !m.isForeignHost(r)
 }
 
-// readPublished waits for the zones of the source, and reads those that are compared.
+// readPublished waits until the zones of the imported TLDs are published, and reads the zones that
+// are compared with the source's.
 func (m *importer) readPublished() error {
 	if m.IsRehearsed {
 		return nil

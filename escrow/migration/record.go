@@ -15,8 +15,8 @@ import (
 const (
 	// sortBytes limits the memory of each sorter.
 	sortBytes = 4 << 20
-	// maxGroupRecords bounds what all files together say of one object: a hundred rows in each
-	// deposit of a year.
+	// maxGroupRecords limits the number of records about one object in all files together. It
+	// allows a hundred rows in each deposit of a year.
 	maxGroupRecords = 40_000
 	// kindReserved is the kind of the names that nobody can register.
 	kindReserved = registry.KindReservedName
@@ -50,7 +50,8 @@ const (
 	roleMention        // the object is only named by another one
 )
 
-// record holds the data about one object from one position in a file.
+// record holds the data about one object from one position in a file. All readers produce records,
+// which are then sorted so that the records of an object come together.
 type record struct {
 	*fsmpb.ImportedObject
 	role                role
@@ -68,7 +69,7 @@ func (r *record) group() string { return groupKey(r.kind(), r.GetKey()) }
 
 func groupKey(kind registry.ObjectKind, key string) string { return string(rune(kind)) + key }
 
-// sibling returns an empty record from the same place.
+// sibling returns a new, empty record with the same position in the files as r.
 func (r *record) sibling(kind registry.ObjectKind, key string, as role) *record {
 	o := &fsmpb.ImportedObject{Kind: uint32(kind), Key: key}
 	switch kind {
@@ -84,13 +85,15 @@ func (r *record) sibling(kind registry.ObjectKind, key string, as role) *record 
 	return &record{ImportedObject: o, role: as, deposit: r.deposit, file: r.file, line: r.line}
 }
 
-// place returns a record that stands for the beginning of a file.
+// place registers a file, and returns a record that stands for its beginning. Records for the
+// file's objects are made from it with sibling.
 func (m *importer) place(file string, deposit int) *record {
 	m.files = append(m.files, file)
 	return &record{deposit: deposit, file: len(m.files) - 1}
 }
 
-// pile sorts records by group, role and arrival.
+// pile sorts records on disk by their group, then by role, then in the order in which they were
+// added.
 type pile struct {
 	linesort.Sorter
 	added  uint64
@@ -100,7 +103,8 @@ type pile struct {
 const (
 	// keyTailBytes follow the group in a key: a separator, the role and the number.
 	keyTailBytes = 10
-	// headBytes stand before flaw, loss and object: five numbers.
+	// headBytes is the size of the five numbers that precede the problem, the loss and the object
+	// in an encoded record.
 	headBytes = 20
 )
 
@@ -129,8 +133,9 @@ func decodeRecord(key, value []byte) (*record, error) {
 	return r, proto.Unmarshal(value[lossEnd:], r.ImportedObject)
 }
 
-// eachGroup empties a pile. It calls object once for each group, and then mention for each mention
-// of it: those have no bound.
+// eachGroup reads a pile and empties it. It calls object once with the records of each group, and
+// then calls mention for each of the group's records with roleMention. Mentions are passed one at a
+// time because their number has no limit.
 func (m *importer) eachGroup(p *pile, object func([]*record) error, mention func(*record) error) error {
 	defer p.Remove()
 	var records []*record

@@ -13,13 +13,14 @@ import (
 )
 
 const (
-	// maxRegistrars, which are kept in memory, is several times what IANA has ever listed.
+	// maxRegistrars limits the number of registrars, which are kept in memory. It is several times
+	// as many as IANA has ever listed.
 	maxRegistrars = 20_000
-	// byIANAID begins the id of a registrar that the CSV model names by its number.
+	// byIANAID is the prefix of the id of a registrar that the CSV model names by its IANA number.
 	byIANAID = "iana-"
 )
 
-// registrarFields returns the places at which an object names registrars.
+// registrarFields returns pointers to the fields in which an object names registrars.
 func registrarFields(r *record) []*string {
 	if t := r.GetTransfer(); t != nil {
 		return []*string{&r.Sponsor, &r.Creator, &r.Updater, &t.Requester, &t.Losing}
@@ -41,10 +42,11 @@ func (m *importer) recordRegistrars(r *record) {
 	}
 }
 
-// localID returns what a registrar of the source is called here.
+// localID returns the id that a registrar of the source has in this registry.
 func (m *importer) localID(id string) string { return cmp.Or(m.registrarIDs[id], id) }
 
-// matchRegistrars makes sure that nobody gets names because another had the same id elsewhere.
+// matchRegistrars checks how the source's registrars map to this registry's. It blocks the import
+// if a registrar could get names only because a different registrar had the same id in the source.
 func (m *importer) matchRegistrars() error {
 	targets := map[string]bool{}
 	spellings := map[string]int{}
@@ -109,7 +111,8 @@ func (m *importer) sendRegistrars() error {
 		for _, tld := range tlds {
 			c.Tlds = append(c.Tlds, string(tld))
 		}
-		if err := core.ValidateImported(r.ImportedObject); err != nil { // all its objects depend on it
+		// try without the public data, since all the registrar's objects depend on its import
+		if err := core.ValidateImported(r.ImportedObject); err != nil {
 			c.Public = (&fsmpb.RegistrarPublic{})
 			if core.ValidateImported(r.ImportedObject) == nil {
 				m.loseNamed(lossPostal, r, "without its address and numbers: %v", err)
