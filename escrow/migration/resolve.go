@@ -10,18 +10,19 @@ import (
 	"cadastre/registry"
 )
 
-// maxRenamedHosts bounds those that differential deposits rename; a large registry has some hundred
-// in a day.
+// maxRenamedHosts limits the number of hosts that differential deposits may rename. A large
+// registry renames a few hundred in a day.
 const maxRenamedHosts = 1_000_000
 
-// renaming records that a host had another name in the deposits of some ranks.
+// renaming records that a host went by another name in the deposits with ranks from from up to but
+// excluding until. name is the host's final name.
 type renaming struct {
 	from, until int
 	name        string
 }
 
-// found takes what a reader has read. Hosts are first sorted by ROID, by which deposits rename and
-// delete them.
+// found accepts a record from a reader and adds it to a pile. Hosts are first sorted by ROID,
+// because deposits rename and delete them by ROID.
 func (m *importer) found(r *record) {
 	tld := registry.DomainName(r.GetKey()).Parent()
 	switch {
@@ -47,9 +48,11 @@ func (m *importer) found(r *record) {
 	m.keep(m.byName.add(r.group(), r))
 }
 
+// rank returns the place of the record's deposit in the order of time, or 0 if the deposit is not
+// used.
 func (m *importer) rank(r *record) int { return m.ranks[r.deposit] }
 
-// lastRank returns that of the last deposit which has the object or deletes it.
+// lastRank returns the rank of the last deposit that has the object or deletes it.
 func (m *importer) lastRank(records []*record) (last int) {
 	for _, r := range records {
 		if r.role <= roleObject {
@@ -59,7 +62,8 @@ func (m *importer) lastRank(records []*record) (last int) {
 	return last
 }
 
-// latest returns the object as the last deposit has it, more than one if that has it twice.
+// latest returns the object as the last deposit has it, with its parts merged in. It returns
+// several records if that deposit has the object more than once.
 func (m *importer) latest(records []*record) (wholes []*record) {
 	last := m.lastRank(records)
 	for _, r := range records {
@@ -77,8 +81,8 @@ func (m *importer) latest(records []*record) (wholes []*record) {
 	return wholes
 }
 
-// onlyOne returns the first of the records of an object, or nil. If there are others, it has a problem:
-// nobody can tell which is right.
+// onlyOne returns the first of the records of an object, or nil if there is none. If there are
+// several, it adds a problem to the first, since nobody can tell which is right.
 func (m *importer) onlyOne(wholes []*record) *record {
 	if len(wholes) == 0 {
 		return nil
@@ -95,7 +99,8 @@ func (m *importer) onlyOne(wholes []*record) *record {
 	return first
 }
 
-// nameHosts turns all that names hosts by ROID into what names them by name.
+// nameHosts resolves the records that refer to hosts by ROID into records that refer to them by
+// name, and adds those to m.byName.
 func (m *importer) nameHosts() error {
 	name := ""
 	return m.eachGroup(&m.byROID, func(records []*record) error {
@@ -113,7 +118,8 @@ func (m *importer) nameHosts() error {
 			if r.role != roleObject || m.rank(r) == 0 || m.rank(r) == until {
 				continue
 			}
-			m.keep(m.byName.add(r.group(), r.sibling(registry.KindHost, r.GetKey(), roleDeletion))) // or an older host of the name would count
+			// otherwise an older host with that name would be imported
+			m.keep(m.byName.add(r.group(), r.sibling(registry.KindHost, r.GetKey(), roleDeletion)))
 			if name != "" && name != r.GetKey() {
 				m.renamed[r.GetKey()] = append(m.renamed[r.GetKey()], renaming{m.rank(r), until, name})
 			}
@@ -134,7 +140,8 @@ func (m *importer) nameHosts() error {
 	})
 }
 
-// resolve finds how each object was at the end, and sorts it in where it waits to be handed over.
+// resolve determines the final state of each object, and adds the object to the pile in which it
+// waits to be sent.
 func (m *importer) resolve() error {
 	var foreign registry.DomainName
 	fits := false

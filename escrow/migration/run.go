@@ -1,10 +1,12 @@
-// Package migration takes over the objects of another registry. Deposits (RFC 8909, RFC 9022), tables
-// and zone files are readers that yield the same records. It reads all files before it changes
-// anything, sorts on disk, and then hands over registrars, contacts, hosts and domains in that order.
-// At the end it reads the objects and the zone back, and reports how they differ from the source
-// (read_back.go). It keeps no state: a second run asks the registry what is there, and goes on where
-// the first one ended. For a TLD that follows the other registry it also deletes what the source no
-// longer has (mirror.go).
+// Package migration imports the objects of another registry. Its readers for deposits (RFC 8909,
+// RFC 9022), tables and zone files all yield the same records. It reads all files before it changes
+// anything, sorts on disk, and then sends registrars, contacts, hosts and domains to the registry
+// in that order. At the end it reads the objects and the zone back, and reports how they differ
+// from the source (read_back.go).
+//
+// It keeps no state: a second run asks the registry what is there, and continues where the first
+// run ended. For a TLD that follows the other registry, it also deletes what the source no longer
+// has (mirror.go).
 //
 // Start with run.go.
 package migration
@@ -34,19 +36,21 @@ const (
 	Write Mode = iota
 	// Check says what Write would do.
 	Check
-	// ReadBack is Check for objects that have been written, with all that they name.
+	// ReadBack is like Check, for objects that have been written together with all that they refer
+	// to.
 	ReadBack
 )
 
-// Registry is the one that takes over.
+// Registry is the registry into which the objects are imported.
 type Registry interface {
 	// Import returns a result for each command. Several calls may be under way.
 	Import(ctx context.Context, commands []*fsmpb.ObjectImport, mode Mode) ([]*fsmpb.Result, error)
 	// AwaitZone returns "" once the changes so far are published, or else why they are not.
 	AwaitZone(ctx context.Context, tld registry.DomainName) (whyNot string, err error)
-	// EachPublished calls fn for the records of a zone. It may leave out those of the signer.
+	// EachPublished calls fn for the records of a zone. It may leave out the records that DNSSEC
+	// signing adds.
 	EachPublished(ctx context.Context, tld registry.DomainName, fn func(*zone.Record)) error
-	// Reserve puts labels on the list of a TLD. A *registry.Error is a refusal.
+	// Reserve puts labels on a TLD's list of reserved labels. A *registry.Error is a refusal.
 	Reserve(ctx context.Context, tld registry.DomainName, labels []string, class registry.ReservedClass) error
 }
 
@@ -66,9 +70,11 @@ type Options struct {
 	DryRun     bool
 	// IsRehearsed says that the registry publishes only after the import has ended.
 	IsRehearsed bool
-	// Accept has the names of the losses that do not make the import fail, beside those of the map.
+	// Accept has the names of the losses that do not make the import fail, in addition to those
+	// that the map accepts.
 	Accept []string
-	// Premium gives the names on the list of premium names its classes and prices.
+	// Premium gives imported names that are on the list of premium names the classes and prices of
+	// that list.
 	Premium bool
 	// AfterFinish allows an import into a TLD that has stopped following.
 	AfterFinish bool
@@ -89,21 +95,22 @@ type importer struct {
 	*Options
 	ctx     context.Context
 	summary Summary
-	// err is the first failure of the disk; loops look at it.
+	// err is the first error of the disk. keep stores it, and loops check it with failed.
 	err      error
 	blockers []string
 	files    []string
-	// ranks has the place of each deposit in the order of time, from 1; 0 for one that does not
-	// count.
+	// ranks has the place of each deposit in the order of time, starting at 1. It is 0 for a
+	// deposit that is not used.
 	ranks []int
-	// asOf is the instant that the source tells of.
+	// asOf is the instant whose state the source describes.
 	asOf time.Time
 	// counted holds the counts that the source declares.
 	counted map[registry.ObjectKind]int
 	// patterns are the reserved patterns, which the header of a deposit does not count.
 	patterns    []*record
 	hasPatterns bool
-	// depositID and resend are those of the last deposit, and isPartial says that it is of one registrar.
+	// depositID and resend are those of the last deposit. isPartial says that it has only one
+	// registrar's names.
 	depositID string
 	resend    uint32
 	isPartial bool
@@ -117,10 +124,12 @@ type importer struct {
 	// laterNotes has the lines with which the report ends, and laterCount their number.
 	laterNotes linesort.Sorter
 	laterCount uint64
-	// damaged has the kinds with a row of which it is not certain which object it is about.
+	// damaged has the kinds of objects that have a row which cannot be attributed to an object with
+	// certainty.
 	damaged map[registry.ObjectKind]bool
-	// mirrors has the following TLDs of the source, such as xx and co.xx, and mirror is the first or nil.
-	// absentDomains and absent have what they hold and the source lacks.
+	// mirrors has the following TLDs that the source is for, such as xx and co.xx. mirror is the
+	// first of them, or nil. absentDomains and absent have the domains and the other objects that
+	// these TLDs hold and the source lacks.
 	mirrors               []*mirror
 	mirror                *mirror
 	absentDomains, absent pile
@@ -132,21 +141,23 @@ type importer struct {
 	hasHolders, lacksMap bool
 	// holders has those registrants, once for each row.
 	holders pile
-	// In a dry run, missingHosts has those that would not arrive, and published the records that the zone has now.
+	// In a dry run, missingHosts has the hosts that would not be imported, and published has the
+	// records that the zone has now.
 	missingHosts map[string]bool
 	published    linesort.Sorter
-	// byROID and byName have what was read, named the contacts and hosts that count, domains the
-	// domains with their amendments.
+	// byROID and byName have the records as they were read. named has the contacts and hosts to
+	// import, and domains has the domains together with the records that amend them.
 	byROID, byName, named, domains pile
-	// links has who names which contact, and what became of the contacts; zone the records of both
-	// zones.
+	// links records which domains name which contacts, and what became of the contacts (see
+	// links.go). zone has the records of both the old and the new zone.
 	links, zone  linesort.Sorter
 	renamed      map[string][]renaming
 	recentHosts  map[string]bool
 	registrarIDs map[string]string
 	registrars   map[string]*record
 	tlds         map[registry.DomainName]bool
-	// accepted has the names of the accepted losses, and defaults the map's stand-ins, by fact.
+	// accepted has the names of the accepted losses. defaults has the map's values for missing
+	// facts, by the name of the fact.
 	accepted []string
 	defaults map[string]string
 	// omitted has the facts about which the source says nothing, by the kind of object.
@@ -162,8 +173,8 @@ type importer struct {
 	isOwnDeposit bool
 }
 
-// Run imports the source. What stands against the import as a whole is an error before anything is
-// changed; a dry run names it and goes on.
+// Run imports the source. If anything blocks the import as a whole, Run returns an error before it
+// changes anything. A dry run reports such an obstacle and continues.
 func Run(ctx context.Context, source Source, options *Options) (*Summary, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	m := &importer{
@@ -208,9 +219,10 @@ func (m *importer) has(level uint32) bool { return m.Level >= level }
 
 func (m *importer) failed() error { return cmp.Or(m.err, m.ctx.Err()) }
 
+// keep stores err if it is the first error. The import stops when a loop next calls failed.
 func (m *importer) keep(err error) { m.err = cmp.Or(m.err, err) }
 
-// obstruct names what keeps the import from beginning.
+// obstruct reports an obstacle, which keeps the import from beginning.
 func (m *importer) obstruct(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	m.report(findingObstacle, nil, text, text)

@@ -92,7 +92,8 @@ func (m *importer) isForeignHost(r *record) bool {
 	return above != "" && !m.tlds[registry.DomainName(above).Parent()]
 }
 
-// trimForeignHost leaves out what only the files of a host's own TLD may say about it.
+// trimForeignHost removes from the record of a foreign host (see isForeignHost) the data that only
+// the files of the host's own TLD may set.
 func (m *importer) trimForeignHost(r *record) {
 	if !m.isForeignHost(r) {
 		return
@@ -113,8 +114,9 @@ func (m *importer) trimForeignHost(r *record) {
 	}
 }
 
-// recordHostSponsor sorts a host in with the domain above it, whose registrar gets it (RFC 5732
-// section 2).
+// recordHostSponsor adds a host's sponsor to m.domains, under the name of its superordinate domain.
+// That domain's registrar gets the host (RFC 5732 section 2), and sendDomains reports if it is
+// another.
 func (m *importer) recordHostSponsor(r *record) {
 	if r.kind() != registry.KindHost || r.role != roleObject {
 		return
@@ -126,8 +128,9 @@ func (m *importer) recordHostSponsor(r *record) {
 	}
 }
 
-// becomesAttribute gives the addresses of a host to its domain where the TLD has no host objects,
-// and reports whether no TLD wants it as one.
+// becomesAttribute passes the addresses of a host on to its superordinate domain, if that domain's
+// TLD uses host attributes. It reports whether all imported TLDs use host attributes, so that no
+// host object is needed.
 func (m *importer) becomesAttribute(host *record) bool {
 	above := m.superordinate(host.GetKey())
 	if tld := m.TLDs[registry.DomainName(above).Parent()]; tld != nil && tld.Policy.HostAttributes && len(host.GetHost().GetAddresses()) > 0 {
@@ -143,7 +146,8 @@ func (m *importer) becomesAttribute(host *record) bool {
 	return len(m.tlds) > 0
 }
 
-// reserve adds a name to those that wait, unless the policy reserves it.
+// reserve adds a reserved name to the waiting batch of its TLD, unless the policy reserves the name
+// already. It sends the batch when that is full.
 func (m *importer) reserve(waiting map[registry.DomainName][]*record, r *record) error {
 	name := registry.DomainName(r.GetKey())
 	tld := m.TLDs[name.Parent()]
@@ -167,7 +171,8 @@ func (m *importer) reserve(waiting map[registry.DomainName][]*record, r *record)
 	return nil
 }
 
-// sendReserved takes the way of every list, with its role and its second person.
+// sendReserved sends a batch of reserved names. For a live TLD it loads them like any other list of
+// reserved labels, so the same role and the same approval by a second person are needed.
 func (m *importer) sendReserved(tld registry.DomainName, records []*record) error {
 	if m.mirror != nil {
 		return m.mirrorReserved(records)
@@ -200,7 +205,8 @@ func (m *importer) sendClass(tld registry.DomainName, records []*record, class r
 
 func (m *importer) sendDomains() error {
 	out := &outbox{importer: m, after: func(r *record, outcome core.ImportOutcome) {
-		// A new name without a status is published as it came, and a large import need not sort those.
+		// A new name without a status is published just as it was imported, so a large import need
+		// not sort such names for the comparison of zones.
 		mayDiffer := outcome != core.ImportCreated || !m.DryRun && len(r.GetStatuses()) > 0
 		if name := registry.DomainName(r.GetKey()); mayDiffer && m.isCompared(name) {
 			m.noteRecord(name, "", isStored)
@@ -218,7 +224,8 @@ func (m *importer) sendDomains() error {
 			case r.role == roleRelink:
 				ids[r.GetKey()] = r.GetRoid()
 			case r.role == roleBelow && domain.role == roleObject && m.localID(r.GetSponsor()) != m.localID(domain.GetSponsor()) &&
-				!slices.Contains(domain.GetStatuses(), string(registry.StatusPendingCreate)): // that gets its hosts when it is granted
+				// a pending domain gets its hosts when it is granted
+				!slices.Contains(domain.GetStatuses(), string(registry.StatusPendingCreate)):
 				m.loseNamed(lossHostSponsor, r, "its registrar is %s in the files, and here it is %s, which has %s (RFC 5732 section 2)",
 					m.localID(r.GetSponsor()), m.localID(domain.GetSponsor()), domain.GetKey())
 			case r.role == roleMissing:

@@ -13,7 +13,8 @@ import (
 	"cadastre/registry/idn"
 )
 
-// maxListed bounds the obstacles in an error and the first findings in JSON; the report has all.
+// maxListed limits the number of obstacles in an error, and of first findings in the JSON summary.
+// The report has all of them.
 const maxListed = 20
 
 // The kinds of findings, as the report calls them.
@@ -28,14 +29,14 @@ const (
 	findingChoice = "choice"
 )
 
-// Count counts the outcomes for the objects of a kind, also in a dry run. Hosts and registrars that
-// are only named are made without being found.
+// Count counts the outcomes for the objects of a kind, in a dry run too. Hosts and registrars that
+// other objects only refer to count as Created, but not as Found.
 type Count struct {
 	Found   int `json:"found"`
 	Created int `json:"created"`
 	Present int `json:"present"`
 	Refused int `json:"refused"`
-	// Corrected are those that were here and took other values.
+	// Corrected counts the objects that were in the registry already and got other values.
 	Corrected int `json:"corrected"`
 }
 
@@ -49,19 +50,21 @@ type Summary struct {
 	Hosts      Count    `json:"hosts"`
 	Domains    Count    `json:"domains"`
 	Reserved   Count    `json:"reserved"`
-	// Misfits are findings by which something is not here as it was there, Notes the others.
+	// Misfits counts the findings which say that something is not in this registry as it was in the
+	// source. Notes counts the other findings.
 	Misfits   int               `json:"misfits"`
 	Notes     int               `json:"notes"`
 	Zone      *ZoneComparison   `json:"zone,omitempty"`
 	Following *FollowingSummary `json:"following,omitempty"`
-	// ZoneFile describes the one that was imported, if any.
+	// ZoneFile describes the zone file that was imported, if any.
 	ZoneFile *ZoneComparison `json:"-"`
 	// First are the first findings, misfits before notes.
 	First     []string `json:"first_findings"`
 	NeverHeld []string `json:"never_held"`
 	// NotHeld is what the last deposit says that it lacks, with counts.
 	NotHeld []string `json:"not_held,omitempty"`
-	// Losses counts the misfits that have a name, and Accepted those that count as notes for it.
+	// Losses counts the misfits that are named losses, by name. Accepted counts the losses that
+	// were accepted by name, which count as notes.
 	Losses   map[string]int `json:"losses,omitempty"`
 	Accepted map[string]int `json:"accepted,omitempty"`
 	Due      Due            `json:"due"`
@@ -104,7 +107,7 @@ var neverHeld = []string{
 	"history, messages, organisations, launch applications, contacts' rights to skip manual review, and cases; statuses that a case had set are plain server statuses now, and names that it kept from being registered are blocked",
 }
 
-// Text is the summary for people; report is the file with all findings.
+// Text returns the summary for people to read. report is the name of the file with all findings.
 func (s *Summary) Text(report string) string {
 	var b strings.Builder
 	if s.DryRun {
@@ -138,7 +141,7 @@ func (s *Summary) Text(report string) string {
 	return b.String()
 }
 
-// FindingsText is the part of Text that has each cause of findings once.
+// FindingsText returns the part of Text that lists the findings, once for each cause.
 func (s *Summary) FindingsText(report string) string {
 	return s.decisionsText(report) + s.notesText(report)
 }
@@ -170,8 +173,9 @@ func (s *Summary) notesText(report string) string {
 	return b.String()
 }
 
-// report writes a finding: its kind, file and line, the object, and the text, with tabs between. of
-// may be nil. The screen groups the texts by cause; if that is "", each text tells its own.
+// report records a finding. Its line in the report has the kind of finding, the file and line, the
+// object and the text, separated by tabs. of is the record that the finding is about, and may be
+// nil. The screen groups findings by cause; if cause is "", it is derived from each text.
 func (m *importer) report(finding string, of *record, cause string, texts ...string) {
 	isChoice := finding == findingChoice
 	if isChoice {
@@ -226,7 +230,8 @@ func (m *importer) note(of *record, format string, args ...any) {
 	m.report(findingNote, of, "", fmt.Sprintf(format, args...))
 }
 
-// askToDecide is note for what a person should look at before the import counts as done.
+// askToDecide is like note, for something that a person should look at before the import counts as
+// done.
 func (m *importer) askToDecide(of *record, format string, args ...any) {
 	m.report(findingChoice, of, "", fmt.Sprintf(format, args...))
 }
@@ -249,7 +254,8 @@ func (m *importer) refuse(r *record, reasons ...string) {
 	m.report(findingRefused, r, "", reasons...)
 }
 
-// printable keeps what others wrote on one line, and from steering a terminal.
+// printable replaces control characters with spaces and trims the result, so that text from the
+// files stays on one line and cannot control a terminal.
 func printable(s string) string {
 	return strings.TrimSpace(strings.Map(func(c rune) rune {
 		if unicode.IsControl(c) {

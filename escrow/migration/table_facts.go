@@ -10,7 +10,8 @@ import (
 	"cadastre/registry"
 )
 
-// factOf returns the part of an object that a field of a table tells.
+// factOf returns the fact, that is the part of an object, to which a table's field belongs. It
+// returns 0 if there is none.
 func factOf(kind registry.ObjectKind, field string) core.ImportFacts {
 	for _, f := range []struct {
 		fact     core.ImportFacts
@@ -33,7 +34,8 @@ func factOf(kind registry.ObjectKind, field string) core.ImportFacts {
 	return 0
 }
 
-// omitted returns what the table has no column for, which a correction therefore leaves alone.
+// omitted returns the facts for which the table has no column. Correcting an existing object leaves
+// these facts alone.
 func (t *table) omitted() core.ImportFacts {
 	untold := core.AllFacts
 	for _, field := range slices.Concat(t.fields...) {
@@ -63,8 +65,8 @@ func (t *table) omittedColumns() (untold core.ImportColumns) {
 	return untold
 }
 
-// takeDefault takes a key of the map's section "defaults": what stands in where old data lack a
-// value that EPP requires.
+// takeDefault stores one key of the map's section "defaults". A default is used where the old data
+// lack a value that EPP requires.
 func (w *tableMap) takeDefault(field, value string) error {
 	probe := (&record{}).sibling(registry.KindDomain, "", roleObject)
 	if printable(value) == "" && field != "trunk_prefix" {

@@ -15,10 +15,12 @@ import (
 	"cadastre/registry/idn/unicode15"
 )
 
-// holderPrefix makes a field of contacts one of the table of domains, as in registrant_email.
+// holderPrefix turns a field of contacts into a field of the table of domains, as in
+// registrant_email.
 const holderPrefix = "registrant_"
 
-// holderColumns returns the table of contacts that is inside one of domains, or nil.
+// holderColumns returns the registrant's columns in a table of domains as a table of contacts, or
+// nil if there are no such columns.
 func (t *table) holderColumns() *table {
 	holder := &table{kind: registry.KindContact, mapping: t.mapping, fields: make([][]string, len(t.fields)), hasTabs: t.hasTabs}
 	holder.isSheet = t.isSheet
@@ -36,7 +38,8 @@ func (t *table) holderColumns() *table {
 	return holder
 }
 
-// foundHolder takes the registrant out of a domain's row. A row may have only the id of one that another describes.
+// foundHolder extracts the registrant from a domain's row, and adds it to m.holders. A row may
+// instead have only the id of a registrant that another row describes.
 func (m *importer) foundHolder(holder *table, domain *record, values []string) {
 	isDescribed := false
 	for i, value := range values {
@@ -55,13 +58,14 @@ func (m *importer) foundHolder(holder *table, domain *record, values []string) {
 		m.keep(m.holders.add("given "+c.GetKey(), c))
 		return
 	}
-	c.Domain = &fsmpb.DomainCreate{Name: domain.GetKey()} // joinHolders gives it its registrant
+	// carries the domain's name to joinHolders, which sets the domain's registrant
+	c.Domain = &fsmpb.DomainCreate{Name: domain.GetKey()}
 	m.keep(m.holders.add(hashedID(foldSpelling(holderKey(c, domain.GetKey()))), c))
 }
 
-// joinHolders takes the rows with one id or holderKey. It makes one contact of those that differ only in
-// capitals and spaces, in their most frequent spelling. If that leaves several, the key does not tell them
-// apart, and their ids come from all their data.
+// joinHolders turns the rows that share an id or a holderKey into contacts. Rows that differ only
+// in letter case and spaces become one contact, in their most frequent spelling. If several
+// contacts remain, the key cannot tell them apart, so their ids are derived from all their data.
 func (m *importer) joinHolders(rows []*record) error {
 	domains := map[*record]string{}
 	spellings := map[*record]string{}
@@ -102,14 +106,15 @@ func (m *importer) joinHolders(rows []*record) error {
 	return nil
 }
 
-// foldSpelling goes through capitals, so that the letters which lose their form there count as equal too.
+// foldSpelling removes differences of letter case and white space. It converts to upper case first,
+// so that letters which have the same capital count as equal too.
 func foldSpelling(text string) string {
 	text = strings.ToLower(strings.ToUpper(unicode15.NFC(text)))
 	return strings.ReplaceAll(strings.Join(strings.Fields(text), " "), "ß", "ss")
 }
 
-// groupByFrequency returns the rows by their keys, the largest group first. Among equal ones, small letters
-// come before capitals, so that the order of the rows does not matter.
+// groupByFrequency groups the rows by their keys, with the largest group first. Among groups of
+// equal size, lower case comes before upper case, so that the order of the rows does not matter.
 func groupByFrequency(rows []*record, key func(*record) string) [][]*record {
 	groups := map[string][]*record{}
 	for _, r := range rows {
@@ -121,8 +126,9 @@ func groupByFrequency(rows []*record, key func(*record) string) [][]*record {
 	})
 }
 
-// holderKey is the same in every row and every run for one registrar, name, organisation and e-mail address.
-// Without an address nothing shows that two rows have one holder, so the domain stands in for it.
+// holderKey returns a key that is the same, in every row and every run, for one combination of
+// registrar, name, organisation and e-mail address. Without an e-mail address nothing shows that
+// two rows have the same holder, so the domain's name is used in its place.
 func holderKey(c *record, domain string) string {
 	key := []string{c.GetSponsor(), cmp.Or(c.GetContact().GetEmail(), domain)}
 	for _, p := range c.GetContact().GetPostal() {

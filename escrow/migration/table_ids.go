@@ -12,7 +12,8 @@ import (
 	"cadastre/internal/textfile"
 )
 
-// idColumns returns where the headings have the old and the new ids of registrars, or -1.
+// idColumns returns the indexes of the columns with the old and the new ids of registrars. An index
+// is -1 if there is no such heading.
 func idColumns(headings []string) (from, to int) {
 	column := func(name string) int {
 		return slices.IndexFunc(headings, func(heading string) bool { return strings.TrimSuffix(normalizeWord(heading), "id") == name })

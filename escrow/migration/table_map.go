@@ -20,24 +20,29 @@ import (
 )
 
 const (
-	// ignoreKey stands in the map, like a field, for the columns that are left out.
+	// ignoreKey is the key in the map that lists the columns to leave out. It is written like a
+	// field.
 	ignoreKey = "ignore"
-	// maxMapBytes holds some 15,000 translations of values.
+	// maxMapBytes limits the size of a map. It is enough for some 15,000 translations of values.
 	maxMapBytes = 1 << 20
-	// What a backslash in a value means.
+	// The values of the map's key "backslashes", which says whether a backslash in a cell begins an
+	// escape or is plain text.
 	backslashEscapes, backslashText = "escapes", "text"
 )
 
-// tableMap maps the names in another registry's tables to those of the import.
+// tableMap is the map: a TOML file from the operator that translates the headings and values in
+// another registry's tables to those of the import.
 type tableMap struct {
 	columns                   []*mappedColumn
 	statusNames, registrarIDs map[string]string
 	dateLayout, encoding      string
 	backslashes               string
-	// place is the zone of times that name none. days is set if the map does not name that either.
+	// place is the time zone for times that have none. days is set if the map names no time zone
+	// either.
 	place *time.Location
 	days  days
-	// accepted has names of losses, and defaults the stand-ins for missing values.
+	// accepted has the names of the accepted losses, and defaults the values to use for missing
+	// ones.
 	accepted []string
 	defaults map[string]string
 	// values has the translations of cells, by field and folded value.
@@ -45,7 +50,7 @@ type tableMap struct {
 }
 
 type mappedColumn struct {
-	kind           registry.ObjectKind // 0: of all files
+	kind           registry.ObjectKind // 0 for a mapping that applies to all files
 	field, heading string
 	isFound        bool
 }
@@ -165,7 +170,8 @@ func (w *tableMap) take(section, key, value string) (err error) {
 func dateLayout(format string) (string, error) {
 	day := "2"
 	month := "1"
-	if format = strings.ToUpper(format); strings.Trim(format, "YMD") == "" { // without dividers each has all its digits
+	// without separators, day and month have two digits each
+	if format = strings.ToUpper(format); strings.Trim(format, "YMD") == "" {
 		day = "02"
 		month = "01"
 	}
@@ -179,7 +185,7 @@ func dateLayout(format string) (string, error) {
 
 // timestamp returns a date of the tables in the form of RFC 3339, or as it is if it cannot be read.
 func (w *tableMap) timestamp(value string) string {
-	if strings.HasPrefix(value, "0000-00-00") { // as MySQL writes that there is none
+	if strings.HasPrefix(value, "0000-00-00") { // MySQL's way of writing "no date"
 		return ""
 	}
 	if at, ok := timetext.ParseCell(value, w.dateLayout, w.place); ok {
@@ -222,8 +228,8 @@ func hasField(kind registry.ObjectKind, field string) bool {
 	return (&record{}).sibling(kind, "", roleObject).set(field, "any")
 }
 
-// canMap reports whether a table of the kind, or of any kind for 0, can make use of a field.
-// hasField alone takes every date for every kind.
+// canMap reports whether a table of the kind can use a field. Kind 0 stands for any kind. hasField
+// is not enough, because it accepts every date field for every kind.
 func canMap(kind registry.ObjectKind, field string) bool {
 	if kind == 0 {
 		return slices.ContainsFunc(tableKinds, func(k registry.ObjectKind) bool { return canMap(k, field) })
@@ -243,8 +249,9 @@ func canMap(kind registry.ObjectKind, field string) bool {
 	}
 }
 
-// columnFields returns what each column gives: what the map says, or else the fact of its name
-// unless the map takes that from another.
+// columnFields returns the fields that each column supplies. These are the fields that the map
+// assigns to the column. A column without any supplies the field that its heading names, unless the
+// map takes that field from another column.
 func (w *tableMap) columnFields(kind registry.ObjectKind, headings []string) [][]string {
 	fields := make([][]string, len(headings))
 	isMapped := map[string]bool{}
@@ -276,8 +283,8 @@ func statusPhrases(cell string) iter.Seq[string] {
 	return strings.FieldsFuncSeq(cell, func(c rune) bool { return strings.ContainsRune(statusDividers, c) })
 }
 
-// translate returns the statuses of a cell in the words of EPP. Theirs may have spaces, as those of
-// RDAP have.
+// translate returns the statuses in a cell in the words of EPP. The source's statuses may contain
+// spaces, as those of RDAP do.
 func (w *tableMap) translate(cell string) string {
 	var words []string
 	for phrase := range statusPhrases(cell) {

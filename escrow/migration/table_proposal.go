@@ -14,12 +14,13 @@ import (
 	"cadastre/registry"
 )
 
-// Nothing is imported by a proposed map unless a person passes it.
+// This file proposes a map for tables with unknown headings. A proposed map is never used for an
+// import unless a person passes it with --map.
 
-// MapProposedError is returned for tables that cannot be read without a map, and by a dry run for
-// all that need one. A map has been written.
+// MapProposedError says that a proposed map has been written. It is returned for tables that cannot
+// be read without a map. A dry run returns it for all tables that need a map.
 type MapProposedError struct {
-	// Map is its file.
+	// Map is the path of the proposed map.
 	Map   string
 	cause error
 }
@@ -53,7 +54,8 @@ func (s *Tables) proposeMap(m *importer, mapping *tableMap, cause error) error {
 	return nil
 }
 
-// writeProposal keeps an earlier one, which may have been corrected.
+// writeProposal writes a proposed map to path. If the file exists, it is kept, since a person may
+// have corrected it.
 func (s *Tables) writeProposal(m *importer, mapping *tableMap, path string) error {
 	_, err := os.Stat(path)
 	if err == nil {
@@ -108,7 +110,7 @@ func (p *proposal) valuesFor(isWanted func(field string) bool) (values []string)
 	return slices.Compact(values)
 }
 
-// writeColumns names every column of a table.
+// writeColumns writes the section of the map for a table, which mentions every column.
 func (p *proposal) writeColumns(t *sample) {
 	p.line("\n[%s]", tableName(t.kind))
 	var written, open, empty []string
@@ -173,7 +175,7 @@ func quotedList(texts []string) string {
 	return "[" + strings.Join(list, ", ") + "]"
 }
 
-// dateFormats returns those that a proposal tries.
+// dateFormats returns the date formats that a proposal tries.
 func dateFormats() []string {
 	formats := []string{"YYYY.MM.DD", "MMM DD, YY"}
 	for _, divider := range []string{".", "/", "-", " "} {
@@ -186,8 +188,9 @@ func dateFormats() []string {
 	return formats
 }
 
-// writeDateFormat proposes one for the dates that cannot be read without. It is left to a person
-// unless just one format reads all that any can read.
+// writeDateFormat proposes a date_format for the dates that cannot be read without one. If exactly
+// one format reads all the dates that any format can read, it chooses that format. Otherwise it
+// leaves the choice to a person.
 func (p *proposal) writeDateFormat() {
 	dates := p.valuesFor(func(field string) bool { return strings.HasSuffix(field, "_at") })
 	dates = slices.DeleteFunc(dates, (&tableMap{place: time.UTC}).isDate)

@@ -8,8 +8,9 @@ import (
 	"cadastre/registry"
 )
 
-// unusedColumn stops the import at a column that has values in so many rows, gives no field, and is not left
-// out by the map. column is ready for a message.
+// unusedColumn blocks the import because of a column that has filledCells values, supplies no
+// field, and is not ignored by the map. column is the column's description, ready to be put into a
+// message.
 func (m *importer) unusedColumn(file, column string, filledCells int) {
 	m.lacksMap = true
 	m.obstruct("%s: the column %s is not taken over, and has %d values; say in the map which field it is, or list it under ignore", file, column, filledCells)
@@ -34,7 +35,7 @@ func (m *importer) checkColumns(file string, t *table, headings []string) {
 		switch {
 		case t.columnsOf(field) > 0 || m.defaults[field] != "":
 		case t.kind == registry.KindContact && m.hasHolders:
-			if field != "sponsor" { // that of the domain
+			if field != "sponsor" { // a holder gets the sponsor of its domain
 				m.obstruct("%s has no column %s%s; the map says what it is called, or gives a stand-in: %s = '...' under [defaults]", file, holderPrefix, field, field)
 			}
 		case field == "sponsor":

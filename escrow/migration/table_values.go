@@ -20,7 +20,7 @@ func foldValue(value string) string {
 	return norm.NFC.String(cases.Fold().String(norm.NFD.String(printable(value))))
 }
 
-// takeValues takes the section [values.FIELD] of the map.
+// takeValues stores the translations in the section [values.FIELD] of the map.
 func (w *tableMap) takeValues(field string, section any) error {
 	pairs, isSection := section.(map[string]any)
 	if !isSection || !canMap(0, field) {
@@ -40,9 +40,9 @@ func (w *tableMap) takeValues(field string, section any) error {
 	return nil
 }
 
-// translateValue returns what the map gives for a whole cell, or else the cell. The section that is
-// named as the column's field, such as registrant_city_loc, comes before the more general ones,
-// down to city.
+// translateValue returns the map's translation of a whole cell, or else the cell. It tries the
+// section with the full name of the column's field first, such as registrant_city_loc, and then the
+// more general sections, down to city.
 func (w *tableMap) translateValue(prefix, field, cell string) string {
 	if len(w.values) == 0 {
 		return cell
@@ -69,7 +69,8 @@ func withoutPostalForm(field string) string {
 func (r *record) isDomestic(defaults map[string]string) bool {
 	countries := []string{r.GetRegistrar().GetPublic().GetCountryCode()}
 	for _, p := range r.GetContact().GetPostal() {
-		if len(p.GetCountryCode()) <= 2 { // a longer one refuses the contact, and is no fault of its numbers
+		// a longer code gets the contact refused anyway, and should not count against its numbers
+		if len(p.GetCountryCode()) <= 2 {
 			countries = append(countries, p.GetCountryCode())
 		}
 	}
