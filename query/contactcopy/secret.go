@@ -10,9 +10,9 @@ import (
 	"cadastre/store"
 )
 
-// isSecretInquiry is isSecret for a record of who looked data up, or may do so. Whatever it was that they
-// asked for, in the copy it tells that they were after this contact. A search may have been for
-// any contact that it matches, so every secret case hides it.
+// isSecretInquiry is isSecret for a record of somebody who looked data up, or is allowed to.
+// Whatever they asked for, listing the record in the copy reveals that they were after this
+// contact. A search may have been for any contact that it matches, so every secret case hides it.
 func (g *gathering) isSecretInquiry(subject string, at time.Time) bool {
 	if history.IsSearch(subject) && slices.ContainsFunc(g.secret, func(file *store.CaseFile) bool { return isBeforeEnd(file, at) }) {
 		g.out.SecretRecords++
@@ -21,7 +21,8 @@ func (g *gathering) isSecretInquiry(subject string, at time.Time) bool {
 	return g.isSecret(subject, "", at) || g.isSecret(string(g.id), "", at)
 }
 
-// isSecretLook is isSecret for a look. The answer to a data request is as secret as the request.
+// isSecretLook is isSecret for an entry of the disclosure log. The answer to a data request is as
+// secret as the request.
 func (g *gathering) isSecretLook(d *registry.Disclosure) bool {
 	if d.Via == registry.ViaRequest {
 		return g.isSecret(d.Key, "", d.At)
@@ -37,8 +38,9 @@ func (g *gathering) isSecretQuote(q *store.Quote) bool {
 	return g.isSecret(q.Subject, q.Case, q.At)
 }
 
-// isSecret reports whether a record could reveal a secret case, and counts it if so. The record has the
-// subject as staff typed it, and may cite a case.
+// isSecret reports whether a record could reveal a secret case, and if so counts it in
+// SecretRecords. subject is the record's subject as staff typed it, and citedCase is the case that
+// it cites, if any.
 func (g *gathering) isSecret(subject, citedCase string, at time.Time) bool {
 	subject, _ = history.HandleOfReverseSearch(subject)
 	subjects := []string{subject}

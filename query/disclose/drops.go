@@ -11,7 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// maxDrops bounds a drop list, which is sorted in memory: a tenth of the largest country's names.
+// maxDrops bounds a drop list, which is sorted in memory. It is a tenth of the names of the largest
+// country-code TLD.
 const maxDrops = 2_000_000
 
 // Drops returns the names of a TLD that are going to become free, the earliest first.

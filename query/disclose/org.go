@@ -17,8 +17,8 @@ type Org struct {
 	Name string
 }
 
-// visibleOrgs returns the organisations of a domain: its reseller, and to its registrar the others
-// too.
+// visibleOrgs returns the organisations of a domain that the viewer may see. Everybody sees the
+// reseller, and the domain's own registrar (isOwn) sees the others too.
 func visibleOrgs(tx *store.ReadTx, d *registry.Domain, isOwn bool) (visible []Org) {
 	for _, link := range d.Orgs {
 		if link.Role != RoleReseller && !isOwn {

@@ -21,8 +21,8 @@ func auctionsOf(changes []store.Change) (opened []*fact) {
 	return opened
 }
 
-// putPurgesFirst moves the create of a name behind its purge, where one command did both. The store
-// lists what a command made before what it changed.
+// putPurgesFirst moves the creation of a name after its purge, if one command did both. This is
+// needed because the store lists the objects that a command created before those that it changed.
 func putPurgesFirst(changes []store.Change) {
 	for purge := range changes {
 		if !isPurge(&changes[purge]) {

@@ -10,13 +10,14 @@ import (
 
 // Audience says whose events are shown. The zero value sees none.
 type Audience struct {
-	// isStaff sees everything, or what lies in tlds.
+	// isStaff is set for staff, who see all events, or only those of tlds if that is not empty.
 	isStaff bool
 	name    string
 	tlds    []registry.DomainName
-	// isOutside keeps secret cases from a receiver that the staff has set up.
+	// isOutside is set for a webhook. It hides secret cases even from a receiver that staff have
+	// set up.
 	isOutside bool
-	// onlyAuctions keeps all other events from an auction service.
+	// onlyAuctions is set for an auction service, which sees only the events of auctions.
 	onlyAuctions bool
 
 	registrar            registry.RegistrarID
@@ -37,7 +38,8 @@ func AudienceOfWebhook(w *registry.Webhook) Audience {
 	return Audience{isStaff: w.Registrar == "", isOutside: true, registrar: w.Registrar, seesNames: true, seesMoney: w.NamesPayments()}
 }
 
-// shape reports whether the audience sees the event, and takes out of it what they may not.
+// shape reports whether the audience may see the event, and removes from it the data that they may
+// not see.
 func (a *Audience) shape(tx *store.ReadTx, f *fact) bool {
 	if a.isStaff {
 		return a.showsStaff(tx, f)

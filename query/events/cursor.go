@@ -15,7 +15,7 @@ import (
 // Now is the cursor for the end of a feed.
 const Now = "now"
 
-// The fields of the refusals of a cursor that was good once.
+// These are the values of Error.Field that refuse a cursor which was once valid.
 const (
 	fieldRestored = "cursor_before_restore"
 	fieldTooOld   = "cursor_too_old"
@@ -30,9 +30,10 @@ func Gone(err error) string {
 	return ""
 }
 
-// epochs names the lives of a feed: the first, and one after each restore, which may have undone
-// what readers have seen. Cursors and ids have the form EPOCH-INDEX-COUNT, and EPOCH is a hash of the
-// feed followed by a hash of the life.
+// epochs holds the names of the epochs ("lives") of a feed. A new epoch begins with each restore,
+// because a restore may have undone events that readers have seen. Cursors and ids have the form
+// EPOCH-INDEX-COUNT, where EPOCH is a hash that identifies the feed, followed by a hash that
+// identifies the epoch.
 type epochs struct {
 	restores []store.Restore
 	names    []string
@@ -46,7 +47,8 @@ func shortHash(text string) string {
 	return hex.EncodeToString(sum[:hashDigits/2])
 }
 
-// epochsOf returns those of the registry's feed or, with a TLD's ROID, of its zone.
+// epochsOf returns the epochs of the registry's feed or, given a TLD's ROID, those of the feed of
+// its zone.
 func epochsOf(tx *store.ReadTx, zone registry.ROID) *epochs {
 	feed := shortHash(tx.ClusterID() + " " + string(zone))
 	e := &epochs{restores: tx.Restores(), names: []string{feed + shortHash("")}}
@@ -76,8 +78,8 @@ func badCursor(text, reason string) error {
 	return &registry.Error{Code: registry.CodeParameterSyntax, Field: "after", Value: text, Reason: reason}
 }
 
-// parse returns the place of a cursor, and the number of its life: -1 for one that this state has not
-// had, as after another restore of the same backup.
+// parse returns the place of a cursor and the number of its epoch. The number is -1 for an epoch
+// that this state has never had, as after another restore of the same backup.
 func (e *epochs) parse(text string) (p registry.EventPlace, life int, _ error) {
 	parts := strings.Split(text, "-")
 	if len(parts) != 3 || len(parts[0]) != 2*hashDigits {

@@ -13,23 +13,24 @@ import (
 	"cadastre/store"
 )
 
-// fact is an event with what decides who sees it.
+// fact is an event together with the data that decides who may see it.
 type fact struct {
 	Event
-	// parties are the registrars that it concerns, as of its time.
+	// parties are the registrars that the event concerns, as of its time.
 	parties []registry.RegistrarID
-	// isSecret is set for a secret case and for what one caused.
+	// isSecret is set for an event about a secret case, or caused by a secret case.
 	isSecret bool
 }
 
-// isImport reports whether the change brings data from another registry. The payments in a bank's
-// file are news, although its command is called an import too.
+// isImport reports whether the change brings data from another registry. The command that reads a
+// bank's file is also called an import, but does not count, because its payments are news.
 func isImport(c *store.Change) bool {
 	return fsm.Rules().Describe(core.CauseVerb(&c.Cause)).Has(core.IsImport)
 }
 
-// wasCopy reports whether the version is of a domain or host in a TLD that followed another registry
-// at the time of the change. When such a TLD is removed, its names live on there.
+// wasCopy reports whether the version is of a domain or host in a TLD that followed another
+// registry at the time of the change. When such a TLD is removed, its names still exist in the
+// other registry.
 func wasCopy(tx *store.ReadTx, c *store.Change, v *store.Version) bool {
 	var name registry.DomainName
 	switch c.Kind {
@@ -150,14 +151,16 @@ func (f *fact) describe(c *store.Change, what string, before, last *store.Versio
 	return what
 }
 
-// own notes the sponsor of the object.
+// own sets the event's ROID and registrar from the object, and makes the sponsor the event's only
+// party.
 func (f *fact) own(p *registry.Provenance) {
 	f.Data.ROID = string(p.ROID)
 	f.Data.Registrar = string(p.Sponsor)
 	f.parties = []registry.RegistrarID{p.Sponsor}
 }
 
-// moved returns the step of a transfer that an update was, or else what it is given.
+// moved returns the step of a transfer that an update represents, such as "transferred", and adds
+// the registrars involved to the event. If the update is no such step, it returns otherwise.
 func (f *fact) moved(former registry.RegistrarID, old, next *registry.Transfer, otherwise string) string {
 	sponsor := f.parties[0]
 	between := func(from, to registry.RegistrarID) {
@@ -253,8 +256,8 @@ func changedParts(old, next *registry.Domain) (parts []string) {
 	return parts
 }
 
-// ofCluster returns the event of a change that made no version, or nil. The subject of a proposal is
-// left out: it may be a person or a secret case.
+// ofCluster returns the event for a change that wrote no version of an object, or nil if the change
+// has no event. The subject of a proposal is left out, because it may be a person or a secret case.
 func (f *fact) ofCluster(tx *store.ReadTx, c *store.Change) *fact {
 	switch verb := core.CauseVerb(&c.Cause); {
 	case c.Proposal != 0 && (verb == "approval_decide" || verb == "call_end"):
@@ -282,8 +285,8 @@ func (f *fact) ofCluster(tx *store.ReadTx, c *store.Change) *fact {
 	return f
 }
 
-// erased names the contact that a change has erased. Every registrar that ever sponsored it is told,
-// because each may have kept its data.
+// erased fills in the event with the contact that a change has erased. Every registrar that ever
+// sponsored the contact becomes a party, because each may have kept its data.
 func (f *fact) erased(tx *store.ReadTx, roid registry.ROID, c *store.Change) {
 	tx.VersionsBack(roid, c.Index, c.InEntry, func(v *store.Version) bool {
 		if v.Kind != registry.KindContact || v.Deleted {
@@ -299,8 +302,9 @@ func (f *fact) erased(tx *store.ReadTx, roid registry.ROID, c *store.Change) {
 	})
 }
 
-// paymentsOf returns the payments that an entry booked. Only staff books them, which spares most
-// entries the search in the ledger. An import brings none, so each is news.
+// paymentsOf returns the events for the payments that an entry booked. Only staff book payments, so
+// the ledger is not searched for other entries. An import from another registry brings no payments,
+// so each payment is news.
 func paymentsOf(tx *store.ReadTx, index uint64, changes []store.Change) (payments []*fact) {
 	if !slices.ContainsFunc(changes, func(c store.Change) bool { return isByStaff(&c) }) {
 		return nil

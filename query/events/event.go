@@ -1,6 +1,6 @@
-// Package events derives a feed of what happened from the history that the state keeps anyway, so a
-// change costs nothing more because of it. Every node with the same state gives the same events,
-// with the same ids. They hold names and ids only, and nothing that an erasure changes.
+// Package events derives a feed of events from the history that the state keeps anyway, so the feed
+// adds no cost to a change. Every node with the same state gives the same events, with the same
+// ids. Events hold only names and ids, and nothing that an erasure changes.
 //
 // Start with feed.go.
 package events
@@ -25,8 +25,8 @@ type Event struct {
 
 	// Place is the place after the event.
 	Place registry.EventPlace `json:"-"`
-	// IsImport is set if an import caused it, or the removal of a following TLD. Such events are in the
-	// feed and are sent to nobody.
+	// IsImport is set if the event was caused by an import, or by the removal of a following TLD.
+	// Such events are in the feed, but are not sent to webhooks.
 	IsImport bool `json:"-"`
 }
 

@@ -14,14 +14,16 @@ type Query struct {
 	Audience Audience
 	// Types is a filter such as "domain.created" or "domain.*"; empty for all.
 	Types []string
-	// Limit is the most events, and MaxRead about the most changes that are read for them.
+	// Limit is the maximum number of events. MaxRead is roughly the maximum number of changes that
+	// are read to find them.
 	Limit, MaxRead int
 }
 
 // Page is a part of a feed.
 type Page struct {
 	Events []Event
-	// Next is where to go on, and Cursor names it. It may lie well behind the last event.
+	// Next is the place at which to continue, and Cursor is its cursor. It may lie well after the
+	// last event.
 	Next   registry.EventPlace
 	Cursor string
 	// More is set if the end of the feed was not reached.
@@ -48,7 +50,8 @@ func Read(tx *store.ReadTx, q Query) (*Page, error) {
 		return nil, err
 	}
 	page, epochs := &Page{Next: q.After}, epochsOf(tx, "")
-	// add passes the next place, and reports whether there is room for more.
+	// add moves past the next place, adds its event if the query wants it, and reports whether
+	// there is room for more.
 	add := func(place registry.EventPlace, f *fact) bool {
 		page.Next = place
 		if f != nil && matches(q.Types, f.Type) && q.Audience.shape(tx, f) {

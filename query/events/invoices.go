@@ -9,8 +9,9 @@ import (
 	"cadastre/store"
 )
 
-// entriesFrom calls fn for the entries from an index on that changed objects or wrote invoices, until
-// it returns false. The steps of a closing change no object, so the history does not have them.
+// entriesFrom calls fn for each log entry, from the index from on, that changed objects or wrote
+// invoices, until fn returns false. The invoices are read separately, because the steps that close
+// a month change no object and so are not in the history.
 func entriesFrom(tx *store.ReadTx, from uint64, fn func(index uint64, changes []store.Change, invoices []*store.Invoice) bool) {
 	next := tx.FirstInvoiceFrom(from)
 	goesOn := true
@@ -38,7 +39,8 @@ func entriesFrom(tx *store.ReadTx, from uint64, fn func(index uint64, changes []
 
 // PlaceAt returns the place before the first event that is not older than since.
 func PlaceAt(tx *store.ReadTx, since time.Time) registry.EventPlace {
-	from := tx.EntryAfter(since.Add(-time.Millisecond)) // which passes the older changes, but not the invoices after them
+	// This skips the older changes, but not the older invoices that follow them.
+	from := tx.EntryAfter(since.Add(-time.Millisecond))
 	isDue := func(i *store.Invoice) bool { return !i.IssuedAt.Before(since) }
 	entriesFrom(tx, from, func(index uint64, changes []store.Change, invoices []*store.Invoice) bool {
 		if len(changes) > 0 || slices.ContainsFunc(invoices, isDue) {
@@ -50,8 +52,8 @@ func PlaceAt(tx *store.ReadTx, since time.Time) registry.EventPlace {
 	return registry.EventPlace{Index: from}
 }
 
-// issuedOf returns the events of invoices and credit notes. One that staff entered again after a
-// restore has none, since it was issued before.
+// issuedOf returns the events for invoices and credit notes. A document that staff entered again
+// after a restore has no event, because it was issued before.
 func issuedOf(invoices []*store.Invoice) (issued []*fact) {
 	for _, i := range invoices {
 		if i.IsRecovered {

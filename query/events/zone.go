@@ -14,8 +14,8 @@ import (
 // publication.
 type ZoneQuery struct {
 	TLD registry.DomainName
-	// After is a cursor, Now, or "" for the oldest change that is kept. Serial, if it is set, stands in
-	// its place: the changes after the zone with that serial.
+	// After is a cursor, Now, or "" for the oldest change that is kept. If Serial is set, it is
+	// used instead of After, and asks for the changes after the zone with that serial.
 	After          string
 	Serial         *uint32
 	Types          []string

@@ -37,7 +37,8 @@ func domainsTable(tx *store.ReadTx) table {
 	}, provenance(func(d row) *registry.Provenance { return &d.Provenance })...)...)
 }
 
-// partsTable has a row for each of some parts of each domain, which begins with the domain's name.
+// partsTable builds a table with one row for each part that partsOf returns for each domain. The
+// first column is the domain's name.
 func partsTable[T any](tx *store.ReadTx, name string, partsOf func(*registry.Domain) []T, columns ...column[T]) table {
 	var current registry.DomainName
 	parts := func(yield func(T) bool) {

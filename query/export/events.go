@@ -11,7 +11,8 @@ import (
 // eventsPerPage bounds the events in memory.
 const eventsPerPage = 10_000
 
-// readEvents reads what a webhook of the staff gets: an export leaves the registry, so it has no secret cases.
+// readEvents reads a page of the events that a staff webhook gets. An export leaves the registry,
+// so it must not contain secret cases.
 func readEvents(tx *store.ReadTx, after registry.EventPlace) (*events.Page, error) {
 	return events.Read(tx, events.Query{After: after, Audience: events.AudienceOfWebhook(&registry.Webhook{}), Limit: eventsPerPage, MaxRead: eventsPerPage})
 }

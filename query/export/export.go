@@ -31,8 +31,8 @@ type Manifest struct {
 	Rows map[string]uint64 `json:"rows"`
 }
 
-// Output takes the next data of a file, which it may keep, and the number of its rows so far. Files come
-// one after another.
+// Output receives the next chunk of a file, which it may keep, and the number of the file's rows so
+// far. The files come one after another.
 type Output func(file string, data []byte, rows uint64) error
 
 // Write exports the state. A caller that asks for personal data has to record that first.

@@ -68,17 +68,17 @@ func number[T any, N integer](name string, get func(T) N) column[T] {
 	return column[T]{name, "bigint", func(value T) string { return fmt.Sprint(get(value)) }}
 }
 
-// amount is money in hundredths, with a decimal if it needs one.
+// amount returns a column of money in hundredths, with decimal places if the amount needs them.
 func amount[T any](name string, get func(T) money.Amount) column[T] {
 	return column[T]{name, "numeric", func(value T) string { return get(value).HundredthsText() }}
 }
 
-// optional has a column of numbers empty where 0 stands for none.
+// optional makes a column of numbers write an empty cell for 0, which stands for none.
 func optional[T any](c column[T]) column[T] {
 	return column[T]{c.name, c.sqlType, func(value T) string { return strings.TrimPrefix(c.cell(value), "0") }}
 }
 
-// flag is 1 or 0, which all databases can add up.
+// flag returns a column of 1 or 0, which all databases can add up.
 func flag[T any](name string, get func(T) bool) column[T] {
 	return number(name, func(value T) int {
 		if get(value) {
@@ -101,7 +101,7 @@ func timeCell(at time.Time) string {
 	return at.UTC().Format("2006-01-02T15:04:05.000Z")
 }
 
-// list has values without spaces, separated by one.
+// list returns a column that joins values with spaces. The values must not contain spaces.
 func list[T, V any](name string, get func(T) []V) column[T] {
 	return text(name, func(value T) string {
 		var words []string

@@ -17,7 +17,8 @@ import (
 // List names one of the lists.
 type List string
 
-// The lists. Contacts, hosts and reserved names are those that the source had, by its names for them.
+// These are the lists. Contacts, Hosts and Reserved list what the source registry had, under the
+// source's names.
 const (
 	Domains  List = "domains"
 	Contacts List = "contacts"
@@ -25,8 +26,8 @@ const (
 	Reserved List = "reserved"
 	// Patterns is the part of Reserved that deposits give as one list.
 	Patterns List = "patterns"
-	// Due has the names that fall due until Request.AsOf, and Overdue those that ticks have set aside
-	// already. Names move from the first to the second, so read them in this order.
+	// Due lists the names that fall due by Request.AsOf. Overdue lists the due names that ticks
+	// have already set aside. Names move from Due to Overdue, so read the lists in this order.
 	Due     List = "due"
 	Overdue List = "overdue"
 	// WithServers and WithDS have the domains with name servers, and with DS records or keys.

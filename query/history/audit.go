@@ -12,8 +12,7 @@ import (
 	"cadastre/store"
 )
 
-// lookUpChanges is the number of scanned changes that take as long as one whose version is looked
-// up.
+// lookUpChanges is the cost of looking up the version of one change, measured in scanned changes.
 const lookUpChanges = 9
 
 // Place is the position of a change in a query's results: its log entry, and its index within that
@@ -23,7 +22,7 @@ type Place struct {
 	Count int
 }
 
-// Query asks who changed what. What is zero is no condition.
+// Query asks who changed what. A field with the zero value sets no condition.
 type Query struct {
 	Actor, Node string
 	// Object is a name, an id or a ROID.
@@ -35,7 +34,7 @@ type Query struct {
 	Since, Until time.Time
 	// After is the place of a change, or where a walk stopped.
 	After Place
-	// MaxRead is after how many changes a walk stops.
+	// MaxRead is the number of changes after which a walk stops.
 	MaxRead int
 }
 
@@ -82,8 +81,8 @@ func (q *Query) asksFor(c *store.Change) bool {
 		(q.Node == "" || q.Node == c.Node)
 }
 
-// candidates are the changes of the objects that ever had the name or, without one, all in the span
-// of time.
+// candidates returns the changes of all objects that ever had the name in q.Object. If that is
+// empty, it returns all changes in the span of time.
 func (q *Query) candidates(tx *store.ReadTx) iter.Seq[*store.Change] {
 	since := uint64(0)
 	before := uint64(math.MaxUint64)
@@ -104,7 +103,8 @@ func (q *Query) candidates(tx *store.ReadTx) iter.Seq[*store.Change] {
 	}
 }
 
-// objectChanges merges the changes of objects before an entry, holding one of each at a time.
+// objectChanges merges the changes that the objects had before a log entry, latest first. It keeps
+// only one change of each object in memory at a time.
 func objectChanges(tx *store.ReadTx, objects []Object, before uint64) iter.Seq[*store.Change] {
 	return func(yield func(*store.Change) bool) {
 		var next []*store.Change

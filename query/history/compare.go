@@ -7,7 +7,7 @@ import (
 	"cadastre/registry"
 )
 
-// Difference has the values of a fact that left, and those that came.
+// Difference has the values of one fact that were removed (Before) and added (After).
 type Difference struct {
 	Name          string
 	Before, After []string
@@ -62,7 +62,8 @@ func (f Fact) Readable(currency string) Fact {
 	return Fact{Name: name, Value: strings.Join(parts, " ")}
 }
 
-// amountText turns minor units, which the name ends with, into an amount.
+// amountText formats a value as an amount of money if its name ends in "_minor". It returns the
+// name without that suffix, and the amount.
 func amountText(name, value, currency string) (string, string) {
 	short, isMinor := strings.CutSuffix(name, "_minor")
 	minor, err := registry.ParseHundredths(value)
