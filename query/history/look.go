@@ -13,25 +13,31 @@ import (
 	"cadastre/store"
 )
 
-// The command line and the console get the personal data of a contact from this package only, and
-// only with a Look. Staff get a Look in no other way than by being on record.
+// The command line and the console get the personal data of a contact only from this package, and
+// only with a Look. Staff get a Look only after their access has been recorded in the disclosure
+// log.
 
 const (
-	// LookLasts is for how long a contact stays open to staff who gave a reason in the console.
+	// LookLasts is how long a contact's data stays visible to a member of staff who gave a reason
+	// in the console.
 	LookLasts = 15 * time.Minute
-	// maxRecentLooks is among how many of the latest records such a look is searched.
+	// maxRecentLooks is the number of the latest entries of the disclosure log that are searched
+	// for such an access.
 	maxRecentLooks = 1000
-	// recordTimeout lets a read give up on a cluster without a leader long before its own time ends.
+	// recordTimeout makes a read give up on a cluster without a leader long before the read's own
+	// deadline.
 	recordTimeout = 5 * time.Second
 )
 
-// Look opens the personal data of a contact. The zero value opens none.
+// Look is the permission to see the personal data of a contact; it is said to "open" the contact.
+// The zero value opens no contact.
 type Look struct {
 	// contact is the key of the contact's id.
 	contact string
 	// sponsor is the registrar whose own contacts are open.
 	sponsor registry.RegistrarID
-	// isOwn leaves out what was written for staff and registrars, since nobody reads the copy first.
+	// isOwn is set for a contact's look at itself. It leaves out what was written for staff and
+	// registrars, because nobody reviews the copy before the person gets it.
 	isOwn bool
 }
 
@@ -58,8 +64,9 @@ func RecentLook(tx *store.ReadTx, staff string, c *registry.Contact) Look {
 	return Look{}
 }
 
-// KeyOfLook returns what a look at a contact is recorded under. An id stands for the last contact that
-// has had it, so an earlier one goes by its ROID. roid is "" where it is not known.
+// KeyOfLook returns the key under which a look at a contact is recorded. An id stands for the last
+// contact that has had it, so an earlier contact is recorded under its ROID. roid is "" if it is
+// not known.
 func KeyOfLook(tx *store.ReadTx, id registry.ContactID, roid registry.ROID) string {
 	if all := tx.ROIDsOf(registry.KindContact, id.Key()); roid != "" && len(all) > 0 && all[len(all)-1] != roid {
 		return string(roid)
@@ -107,7 +114,8 @@ func (r *Reader) OpenAs(ctx context.Context, id registry.ContactID, key string, 
 	return Look{contact: id.Key()}, nil
 }
 
-// Record records that the reader gets the personal data of an object, or with kind 0 all of them.
+// Record records in the disclosure log that the reader gets the personal data of an object. Kind 0
+// stands for all objects.
 func (r *Reader) Record(ctx context.Context, kind registry.ObjectKind, key string, via registry.Via) error {
 	if r.Level < registry.LevelRecordedLooks {
 		return nil
@@ -129,8 +137,8 @@ func (r *Reader) Record(ctx context.Context, kind registry.ObjectKind, key strin
 	return nil
 }
 
-// ChangesBetween returns the facts in which two versions of an object differ. Of personal data that
-// the look does not open, it gives only the names.
+// ChangesBetween returns the facts in which two versions of an object differ. For personal data
+// that the look does not open, it gives only the names of the facts, without their values.
 func ChangesBetween(old, next *store.Version, roid registry.ROID, look Look) []Difference {
 	if next.Kind != registry.KindContact {
 		return Compare(FactsOf(old, roid, look), FactsOf(next, roid, look))

@@ -9,7 +9,8 @@ import (
 	"cadastre/store"
 )
 
-// Object is an object that had a name; HostName is that of a host, which may have others.
+// Object is an object that has or had a name. For a host, HostName is the name by which it was
+// found, because a host may have had other names.
 type Object struct {
 	ROID     registry.ROID
 	HostName registry.DomainName
@@ -59,7 +60,8 @@ func Objects(tx *store.ReadTx, name string) []Object {
 	return objects
 }
 
-// maxObjects bounds the objects whose history is sent at once because of applications.
+// maxObjects stops Objects from adding further applications, which bounds the histories that are
+// sent at once.
 const maxObjects = 1000
 
 // Present returns what a domain, host, contact or organisation is like now, with its name or id as

@@ -15,7 +15,7 @@ type PersonalData struct {
 	Identity        *IdentityNumber `json:"identity,omitempty"`
 }
 
-// PostalAddress is a registry.PostalInfo.
+// PostalAddress is the JSON form of a registry.PostalInfo.
 type PostalAddress struct {
 	Type          string   `json:"type"`
 	Name          string   `json:"name"`
@@ -27,7 +27,7 @@ type PostalAddress struct {
 	CountryCode   string   `json:"country"`
 }
 
-// IdentityNumber is a registry.IdentityNumber.
+// IdentityNumber is the JSON form of a registry.IdentityNumber.
 type IdentityNumber struct {
 	Type    string `json:"type"`
 	Country string `json:"country"`

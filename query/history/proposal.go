@@ -13,8 +13,8 @@ import (
 	"cadastre/registry"
 )
 
-// Proposed returns what somebody proposed: the name of the command or call, and what it says
-// without secrets. That is nil where this program does not know it.
+// Proposed returns what somebody proposed: the name of the command or call, and its body without
+// secrets. body is nil if this program does not know the command or call.
 func Proposed(p *registry.Proposal) (verb string, body proto.Message) {
 	verb, message := proposedMessage(p)
 	if message == nil {
@@ -66,8 +66,8 @@ func proposedCall(p *registry.Proposal) protoreflect.Message {
 	return request
 }
 
-// secretFields returns the fields that are set and that nobody is to read. An empty message, which
-// removes a secret, is none.
+// secretFields returns the fields that are set and that nobody may read. A field with an empty
+// message removes a secret, and so does not count.
 func secretFields(message protoreflect.Message) (secret []protoreflect.FieldDescriptor) {
 	for i, fields := 0, message.Descriptor().Fields(); i < fields.Len(); i++ {
 		field := fields.Get(i)

@@ -7,7 +7,7 @@ import (
 	"cadastre/registry"
 )
 
-// The log of disclosures has a search in the place of an object's key, with one of these endings.
+// The disclosure log records a search in the place of an object's key, with one of these suffixes.
 const (
 	searchEnding        = " (search)"
 	reverseSearchEnding = " (reverse search)"

@@ -7,8 +7,9 @@ import (
 	"cadastre/registry"
 )
 
-// FactsOfRequest returns the personal data in a request from the site for registrants, which has an
-// address of the contact. It returns none unless the look is for that contact.
+// FactsOfRequest returns the personal data in a request from the site for registrants. The request
+// must have one of the contact's addresses. The result is empty unless the look is for that
+// contact.
 func FactsOfRequest(r *registry.PortalRequest, contact registry.ContactID, look Look) []Fact {
 	if look.contact != contact.Key() {
 		return nil

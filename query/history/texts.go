@@ -13,10 +13,10 @@ import (
 )
 
 const (
-	// WithheldText stands for a text whose reading could not be recorded.
+	// WithheldText is shown in place of a text if reading it could not be recorded.
 	WithheldText = "[withheld: the look cannot be recorded without a leader]"
-	// maxRecordedContacts bounds the records that one page or call writes, and so its wait. One
-	// record for all contacts covers the rest.
+	// maxRecordedContacts bounds the records that one page or call writes to the disclosure log,
+	// and so the time that it waits. Beyond that, a single record for all contacts covers the rest.
 	maxRecordedContacts = 20
 	// maxNamesOfCase bounds the names of a case whose contacts are compared with its texts.
 	maxNamesOfCase = 20
@@ -24,9 +24,9 @@ const (
 	maxVersionsOfName = 20
 )
 
-// Texts gives staff the free text of one page or call: notes, reasons and references. It first records
-// a look at each contact that a text is about or quotes. A nil Texts is for registrars, and records nothing.
-// The front ends reach it through package visible.
+// Texts guards the free text that one page or call shows to staff: notes, reasons and references.
+// Before it returns a text, it records a look at each contact that the text is about or quotes. A
+// nil Texts is for registrars, and records nothing. The front ends use it through package visible.
 type Texts struct {
 	ctx    context.Context
 	reader *Reader
@@ -38,7 +38,7 @@ type Texts struct {
 	HasFailed bool
 }
 
-// Texts returns the free text as the reader may have it.
+// Texts returns the Texts for this reader, or nil if the feature level does not record looks.
 func (r *Reader) Texts(ctx context.Context) *Texts {
 	if r.Level < registry.LevelRecordedLooks {
 		return nil
@@ -60,8 +60,9 @@ func (t *Texts) Show(tx *store.ReadTx, kind registry.ObjectKind, subject, text s
 	return text
 }
 
-// SubjectOf returns the name or id of what the body of a command is about, "" for nothing. The request
-// of a call is about no object of the registry, and has its subject in package calls.
+// SubjectOf returns the name or id of the object that the body of a command is about, or "" if
+// there is none. The request of an admin call is about no object of the registry; package calls
+// knows its subject.
 func SubjectOf(body proto.Message) string {
 	if body == nil {
 		return ""
@@ -70,15 +71,16 @@ func SubjectOf(body proto.Message) string {
 	return subject
 }
 
-// Opened notes that the reader has just been recorded for the contact in another way, or that this failed.
-// key is its KeyOfLook.
+// Opened tells t that the caller has just recorded the reader's look at the contact in another way.
+// If look does not open the contact, that recording has failed. key is the contact's KeyOfLook.
 func (t *Texts) Opened(tx *store.ReadTx, id registry.ContactID, key string, look Look) {
 	if t != nil {
 		t.recent(tx)[registry.ContactID(key).Key()], t.HasFailed = look.contact == id.Key(), t.HasFailed || look.contact != id.Key()
 	}
 }
 
-// recent returns onRecord. A record lasts for LookLasts, so that paging and reloading fill no log.
+// recent returns onRecord, and fills it on first use. A record counts for LookLasts, so that paging
+// and reloading do not fill the log.
 func (t *Texts) recent(tx *store.ReadTx) map[string]bool {
 	if t.onRecord == nil {
 		t.onRecord = map[string]bool{}
@@ -92,7 +94,8 @@ func (t *Texts) recent(tx *store.ReadTx) map[string]bool {
 	return t.onRecord
 }
 
-// record reports whether the reader's look at the contact is on record.
+// record records the reader's look at the contact unless a recent record exists, and reports
+// whether the look is on record.
 func (t *Texts) record(tx *store.ReadTx, id registry.ContactID) bool {
 	if recent := t.recent(tx); recent[id.Key()] || recent[""] {
 		return true
@@ -107,8 +110,9 @@ func (t *Texts) record(tx *store.ReadTx, id registry.ContactID) bool {
 	return !t.HasFailed
 }
 
-// contactsOfText returns the contact that a text is about, or else those contacts of its domain or case
-// of which it has a value. Each is given by its KeyOfLook.
+// contactsOfText returns the contact that a text is about. For a text about a domain or a case, it
+// returns those of their contacts whose values the text quotes. Each contact is given by its
+// KeyOfLook.
 func contactsOfText(tx *store.ReadTx, kind registry.ObjectKind, subject, text string) []registry.ContactID {
 	mayBe := func(k registry.ObjectKind) bool { return kind == 0 || kind == k }
 	if mayBe(registry.KindContact) {

@@ -31,8 +31,9 @@ type Hold struct {
 	Command string `json:"command" doc:"The command that ends it."`
 }
 
-// table has all that a restore holds back, in the order in which an operator deals with it. The
-// output of restore and recover, the findings, the console and the manual's steps come from it.
+// table lists everything that a restore holds back, in the order in which an operator deals with
+// it. The output of restore and recover, the findings, the console and the manual's steps are
+// generated from it.
 var table = []struct {
 	Hold
 	isHeld func(*store.ReadTx) bool
@@ -98,7 +99,8 @@ func InForce(tx *store.ReadTx) []Hold {
 // Step says in one line how the hold is ended.
 func (h Hold) Step() string { return h.Advice + ". To resume: " + h.Command }
 
-// HeldPeriods describes the hold of the periods, and what would have happened without it.
+// HeldPeriods describes the hold that stops the registry's periods, such as those of expiry and
+// transfer, and what would have happened without it.
 type HeldPeriods struct {
 	Held  bool       `json:"held" doc:"Whether periods stand still after a restore, a recovery or a skipped entry of the log."`
 	From  string     `json:"from" doc:"The time of the restored data, or of the halt. Changes between it and a restore are lost."`

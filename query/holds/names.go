@@ -15,7 +15,7 @@ import (
 // million names, and the list of one registrar is shorter.
 const maxNames = 100_000
 
-// HeldName is a name that time would have acted on without the hold.
+// HeldName is a name on which a deadline would have acted without the hold.
 type HeldName struct {
 	Name      string `json:"name"`
 	Registrar string `json:"registrar"`
@@ -42,7 +42,7 @@ func ReadPeriods(tx *store.ReadTx, registrar registry.RegistrarID) *HeldPeriods 
 	} else {
 		out.Until = timeText(hold.Until)
 	}
-	seen := map[registry.DomainName]bool{} // a parked name that has changed is also among those that are due
+	seen := map[registry.DomainName]bool{} // A parked name that has changed is also listed among the due names.
 	add := func(name registry.DomainName) {
 		d, found := tx.Domain(name)
 		if !found || seen[name] || registrar != "" && d.Sponsor != registrar || tx.IsPurgeOrdered(d) {
@@ -72,8 +72,9 @@ func ReadPeriods(tx *store.ReadTx, registrar registry.RegistrarID) *HeldPeriods 
 	return out
 }
 
-// actionBy returns the gravest thing that the dates of a domain bring about by the given time, "" if
-// there is none. An automatic renewal does not count, since it takes nothing from the holder.
+// actionBy returns the most serious action that the dates of a domain would cause by the time end,
+// and when. It returns "" if there is none. An automatic renewal does not count, since it takes
+// nothing from the holder.
 func actionBy(tx *store.ReadTx, tld *registry.TLD, d *registry.Domain, end time.Time) (action string, at time.Time) {
 	consider := func(applies bool, name string, due time.Time) {
 		if action == "" && applies && !due.IsZero() && !due.After(end) {

@@ -20,7 +20,8 @@ import (
 	"cadastre/store"
 )
 
-// BankPayment is a payment on a bank statement, or one of a customer that was reported otherwise and had to wait.
+// BankPayment is a payment on a bank statement, or a customer's payment that was reported in
+// another way and had to wait.
 type BankPayment struct {
 	Number    uint64 `json:"number" doc:"It is 0 for a payment that is not imported yet."`
 	Day       string `json:"day" doc:"The day on which the bank booked it."`
@@ -65,15 +66,17 @@ func PaymentOf(p *store.BankPayment) BankPayment {
 	return described
 }
 
-// JudgedPaymentOf is PaymentOf with what the ledger has by now.
+// JudgedPaymentOf is like PaymentOf, but adds the ledger rows that may already be this payment.
 func JudgedPaymentOf(twins *billing.Twins, p *store.BankPayment) BankPayment {
 	described := PaymentOf(p)
 	described.SimilarRows = twins.BookedRows(p, p.PaidFor())
 	return described
 }
 
-// BilledNameOf returns the name to which staff are likely to assign a waiting payment: the first that its text
-// has, or that of its request if the customer has lost the contact. It is "" if there is none, or several customers have one.
+// BilledNameOf returns the domain name to which staff are likely to assign a waiting payment. That
+// is the first billable name in the payment's text, or the name of its request if the customer no
+// longer has the contact. The result is "" if there is no such name, or if the names belong to
+// several customers.
 func BilledNameOf(tx *store.ReadTx, p *store.BankPayment) (first string) {
 	isOutsideName := func(r rune) bool { return r != '.' && r != '-' && !unicode.In(r, unicode.L, unicode.M, unicode.N) }
 	words := strings.FieldsFunc(strings.ToLower(p.Text), isOutsideName)
@@ -151,8 +154,9 @@ func (p *BankPayment) Value() money.Amount {
 	return money.Of(minor)
 }
 
-// Decision returns the command that assigns the payment to a registrar, or dismisses it if that is "".
-// differsFrom is the last of the similar rows if a person has found that none of them is this payment.
+// Decision returns the command that assigns the payment to a registrar, or dismisses it if
+// registrar is "". differsFrom is the last of SimilarRows if a person has found that none of those
+// rows is this payment.
 func (p *BankPayment) Decision(registrar string, differsFrom uint64) *fsmpb.Command {
 	decide := &fsmpb.BillingDecide{
 		Registrar: TypedPayer(registrar), Number: p.Number, AmountMinor: p.Value().Minor(), Dismiss: registrar == "", DiffersFromRow: differsFrom,
@@ -211,7 +215,7 @@ func (p *ImportPlan) Warnings() (all []string) {
 	return slices.Concat(all, p.Moves, p.Gaps)
 }
 
-// PlanImport changes nothing.
+// PlanImport returns what importing a bank's file would do, without changing anything.
 func PlanImport(tx *store.ReadTx, c *fsmpb.BillingImport) (*ImportPlan, error) {
 	if err := fsm.Lookup(&fsmpb.Command{Body: &fsmpb.Command_BillingImport{BillingImport: c}}).Validate(); err != nil {
 		return nil, err
@@ -252,7 +256,8 @@ func PlanImport(tx *store.ReadTx, c *fsmpb.BillingImport) (*ImportPlan, error) {
 	return plan, err
 }
 
-// isAhead reports whether a day without entries is still to come. Some banks date the closing balance so.
+// isAhead reports whether a day without entries lies in the future. Some banks date the closing
+// balance that way.
 func (p *ImportPlan) isAhead(day *fsmpb.BankDay) bool {
 	return p.LastDay != "" && day.GetDay() > p.LastDay && day.GetOpeningMinor() == day.GetClosingMinor()
 }
@@ -295,8 +300,8 @@ func (p *ImportPlan) accepted(file *fsmpb.BillingImport) *fsmpb.BillingImport {
 	return c
 }
 
-// Command returns the command for the import that was planned. It has payers and texts only where
-// a person will need them, so that the others never reach the log.
+// Command returns the command for the planned import. It includes payers and texts only for
+// payments that will wait for a person, so that those of the other payments never reach the log.
 func (p *ImportPlan) Command(file *fsmpb.BillingImport) *fsmpb.Command {
 	c := p.accepted(file)
 	for i, payment := range c.GetPayments() {

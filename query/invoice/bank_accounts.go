@@ -20,8 +20,8 @@ type LeftOutAccount struct {
 	Reason   string `json:"reason"`
 }
 
-// leftOutAccounts returns the accounts of a file that are not the registry's for payments. It refuses
-// a file that has no other.
+// leftOutAccounts returns the accounts in a file that are not the registry's accounts for payments.
+// It refuses a file that has only such accounts.
 func leftOutAccounts(tx *store.ReadTx, c *fsmpb.BillingImport) ([]LeftOutAccount, error) {
 	var inFile, leftOut []LeftOutAccount
 	add := func(account, currency string) {
@@ -96,7 +96,8 @@ func (p *ImportPlan) addBalances(tx *store.ReadTx, c *fsmpb.BillingImport) error
 	return nil
 }
 
-// requireAccountOfUnchecked refuses a table without balances whose account cannot be told.
+// requireAccountOfUnchecked refuses a table without balances if it is not clear which bank account
+// the table belongs to.
 func requireAccountOfUnchecked(tx *store.ReadTx, c *fsmpb.BillingImport) error {
 	if len(c.GetPayments()) == 0 || tx.FeatureLevel() < registry.LevelStatementAccount {
 		return nil

@@ -14,7 +14,7 @@ import (
 	"cadastre/store"
 )
 
-// PaymentShare is the part of a bank payment that is one payer's.
+// PaymentShare is the part of a bank payment that belongs to one payer.
 type PaymentShare struct {
 	To       string   `json:"to" doc:"The reference of a payment request, or the id of a registrar."`
 	Amount   string   `json:"amount"`
@@ -49,7 +49,9 @@ func (s *PaymentShare) Label() string {
 	return s.To + " for " + strings.Join(s.Names, ", ")
 }
 
-// debtWithout is "" unless the row is money that came in, and the request would get a debt of its own for it.
+// debtWithout returns the debt that the request would get if the payment in the ledger row were
+// taken back. It returns "" unless the row is money that came in and the request can have a debt of
+// its own.
 func debtWithout(tx *store.ReadTx, request *registry.PaymentRequest, row uint64) string {
 	payment, found := tx.LedgerRow(row)
 	if !found || payment.From != store.AccountBank || request.CustomerNumber == 0 || tx.FeatureLevel() < registry.LevelMistakenDebt {
@@ -58,7 +60,8 @@ func debtWithout(tx *store.ReadTx, request *registry.PaymentRequest, row uint64)
 	return house.DebtWithout(tx, request, payment).Format(request.Currency)
 }
 
-// BookedShares returns what is booked of a payment. Those that are not reversed have their payer's balance.
+// BookedShares returns the booked shares of a payment. Shares that are not reversed include their
+// payer's balance.
 func BookedShares(tx *store.ReadTx, p *store.BankPayment) []PaymentShare {
 	shares := sharesOf(p.Bookings(), p.Currency)
 	for n := range shares {
@@ -148,7 +151,8 @@ func (p *BankPayment) Division(shares []string, differsFrom uint64) (*fsmpb.Comm
 	return &fsmpb.Command{Body: &fsmpb.Command_BillingDecide{BillingDecide: decide}}, nil
 }
 
-// TakingBack returns the command that lets one payer's share wait again, or the whole payment if that is "".
+// TakingBack returns the command that takes back one payer's share, so that it waits again. If
+// payer is "", it takes back the whole payment.
 func (p *BankPayment) TakingBack(payer string) *fsmpb.Command {
 	return &fsmpb.Command{Body: &fsmpb.Command_BillingDecide{BillingDecide: &fsmpb.BillingDecide{
 		Number: p.Number, AmountMinor: p.Value().Minor(), Registrar: TypedPayer(payer), TakeBack: true,

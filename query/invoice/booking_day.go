@@ -8,11 +8,13 @@ import (
 	"cadastre/store"
 )
 
-// The ledger and the recorded balances are in the order of entry. A bookkeeper needs each payment in
-// the month in which the bank booked it, so exports and totals move those that were entered later.
+// The ledger and the recorded balances are in the order in which payments were entered. A
+// bookkeeper needs each payment in the month in which the bank booked it, so exports and totals
+// move the payments that were entered in a later month.
 
-// eachLatePayment calls fn for the payments that count in a closed month or before it, and were entered in
-// a later month than they count in, from the beginning of this one on. None is added once a closing has begun.
+// eachLatePayment calls fn for the payments that were entered in a later month than the one they
+// count in. It visits those that count in the closed month or earlier, and were entered from the
+// start of that month on. No such payment is added once the closing has begun.
 func eachLatePayment(tx *store.ReadTx, closed *store.ClosedMonth, fn func(*store.LedgerRow)) {
 	tx.AccountRowsAfter(store.AccountBank, closed.AfterRow, func(row *store.LedgerRow) bool {
 		if row.CountsIn != 0 && row.CountsIn <= closed.Month {
@@ -44,8 +46,9 @@ func eachAccount(tx *store.ReadTx, closed *store.ClosedMonth, fn func(*store.Acc
 	})
 }
 
-// countsAt returns the time of a row in the export of its month. That of a payment which was entered
-// after its booking day is the beginning of that day, or of the month if the day is in an earlier one.
+// countsAt returns the time of a row in the export of its month. For a payment that was entered
+// after its booking day, this is the start of that day, or the start of the month if the day is in
+// an earlier month.
 func countsAt(calendar registry.Calendar, row *store.LedgerRow, month registry.Month) time.Time {
 	switch {
 	case row.BookedOn.IsZero() || !row.BookedOn.Before(calendar.Day(row.At)):

@@ -14,7 +14,7 @@ import (
 // maxCustomerItems bounds each list about one customer.
 const maxCustomerItems = 200
 
-// Customer is a direct customer with her money. It has no personal data.
+// Customer is a direct customer with their money. It has no personal data.
 type Customer struct {
 	Number    uint64             `json:"number"`
 	Contacts  []string           `json:"contacts"`
@@ -50,7 +50,7 @@ type CustomerMovement struct {
 	Request  string `json:"payment_request"`
 }
 
-// CustomerOf describes the customer with the number, or the one with whom she was joined.
+// CustomerOf describes the customer with the number, or the customer with whom they were joined.
 func CustomerOf(tx *store.ReadTx, number uint64) (*Customer, bool) {
 	stored, found := tx.Customer(number)
 	for found && stored.JoinedInto != 0 {

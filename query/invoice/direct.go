@@ -32,11 +32,12 @@ type Bill struct {
 	IsDebt bool
 	// IsMistake is set while the request has a debt because staff had assigned a wrong payment to it.
 	IsMistake bool
-	// Calendar is that of the books, which gives the days of its PDF.
+	// Calendar is the calendar of the books, which determines the days in the bill's PDF.
 	Calendar registry.Calendar
 }
 
-// BillOf returns it. It has no items if nothing can be bought with the request any more, and nothing is owed.
+// BillOf returns the bill of a payment request. The bill has no items if nothing can be bought with
+// the request any more, and nothing is owed.
 func BillOf(tx *store.ReadTx, p *registry.PaymentRequest) *Bill {
 	settings := tx.SettingsInForce()
 	b := &Bill{
@@ -49,7 +50,8 @@ func BillOf(tx *store.ReadTx, p *registry.PaymentRequest) *Bill {
 		}
 	}
 	if application, found := tx.PortalRequest(p.Application); found {
-		b.PayBy = cmp.Or(p.Items[0].LastDay, application.EndsAt) // waiting for the books gives her no more time
+		// Waiting for the books gives the customer no more time.
+		b.PayBy = cmp.Or(p.Items[0].LastDay, application.EndsAt)
 	}
 	b.IsMistake = p.DebtMinor > 0
 	if b.IsDebt = len(b.Items) == 0 && b.Due.IsPositive(); b.IsDebt {
@@ -70,7 +72,8 @@ func BillOf(tx *store.ReadTx, p *registry.PaymentRequest) *Bill {
 	return b
 }
 
-// HowToPay returns the TLD's own line if there is no IBAN, so that a customer is given one account.
+// HowToPay returns the TLD's own line about paying, but only if there is no IBAN, so that a
+// customer is given only one account.
 func (b *Bill) HowToPay() string {
 	if b.IBAN != "" {
 		return ""
@@ -96,7 +99,8 @@ func (b *Bill) Code() [][]bool {
 		return nil
 	}
 	cents := b.Due.Hundredths()
-	rows, _ := epcqr.Transfer{Name: b.Payee, IBAN: b.IBAN, BIC: b.BIC, Reference: b.Reference, Cents: cents}.Modules() // the details stand beside it
+	// On an error there is no code, but the payment details are still shown.
+	rows, _ := epcqr.Transfer{Name: b.Payee, IBAN: b.IBAN, BIC: b.BIC, Reference: b.Reference, Cents: cents}.Modules()
 	return rows
 }
 
@@ -166,12 +170,14 @@ func (e *export) directSales() {
 	})
 }
 
-// paidOn returns the bank's day of the last payment before an invoice. It is "" for a credit note, and if all came from other requests.
+// paidOn returns the day on which the bank booked the last payment before an invoice. It returns ""
+// for a credit note, and if all the money came from other requests.
 func (e *export) paidOn(i *store.Invoice) (day string) {
 	for _, row := range e.tx.RequestPayments(i.Direct.Request) {
 		entered := e.tx.Calendar().Day(row.At)
 		booked := cmp.Or(row.BookedOn, entered)
-		isBefore := !entered.After(i.Day()) || i.IsRecovered && !booked.After(i.Day()) // a restore has it entered again
+		// After a restore, the payment is entered again.
+		isBefore := !entered.After(i.Day()) || i.IsRecovered && !booked.After(i.Day())
 		if i.Corrects == "" && row.From == store.AccountBank && isBefore {
 			day = max(day, booked.Format(time.DateOnly))
 		}
@@ -225,7 +231,8 @@ func directWarnings(tx *store.ReadTx) (all []string) {
 // maxLostSalesShown bounds the invoices that one warning names.
 const maxLostSalesShown = 20
 
-// lostSaleWarnings names the recovered invoices that are neither credited nor have their sale again.
+// lostSaleWarnings names the invoices that were recovered after a restore, and whose sale has been
+// neither credited nor repeated.
 func lostSaleWarnings(tx *store.ReadTx) []string {
 	var numbers []string
 	tx.EachInvoiceWithoutSale(func(i *store.Invoice) bool {
