@@ -13,16 +13,18 @@ import (
 type Succession struct {
 	Old       registry.ZoneKey
 	Algorithm uint8
-	// Takes is the successor if it is known already: it stands by, or is on its way and becomes
-	// urgent. nil: one is to be made.
+	// Takes is the successor if it exists already: either a standby key, or a key whose rollover is
+	// under way and now becomes urgent. It is nil if a new key has to be made.
 	Takes *registry.ZoneKey
-	// GivesUp is a successor on its way that makes way for another; nil: there is none.
+	// GivesUp is a successor whose rollover is under way, and that is given up in favour of another
+	// key. It is nil if there is none.
 	GivesUp *registry.ZoneKey
 }
 
 // BeginRollover plans the replacement of the keys of a role. Role 0 means the keys that sign the
-// zone or, in an emergency, those whose private keys are lost; a different algorithm means all
-// keys. It refuses before anything is made.
+// zone or, in an emergency, the keys whose private halves are lost. An algorithm other than the
+// zone's means that all keys are replaced, and algorithm 0 keeps the algorithm. Any refusal comes
+// before a key is made.
 func BeginRollover(s *RolloverInput, role registry.KeyRole, algorithm uint8, emergency bool) ([]Succession, error) {
 	p := &planner{RolloverInput: s}
 	old, err := p.toReplace(role, algorithm, emergency)
@@ -44,6 +46,9 @@ func BeginRollover(s *RolloverInput, role registry.KeyRole, algorithm uint8, eme
 		case !emergency || s.Level < registry.LevelEmergencyRollover:
 			return nil, refuse(registry.CodeStatusProhibits, "id", successor.ID,
 				fmt.Sprintf("key %d is on its way to replace key %d; wait for it, or give it up: %s", successor.Tag, k.Tag, RecoveryAdvice(s.TLD, s.Keys, successor)))
+		// In an emergency, a successor that is not lost is used if it has the wanted algorithm, if
+		// the parent already points to it, or if the old key is lost, no algorithm was asked for
+		// and the parent was offered the successor's algorithm.
 		case !p.isLost(successor) &&
 			(successor.Algorithm == next.Algorithm || isDSSeen(p.gate(successor)) || algorithm == 0 && p.isLost(&k) && p.isOffered(successor.Algorithm)):
 			next.Takes = successor
@@ -88,7 +93,7 @@ func (p *planner) validatorAdvice() string {
 		p.Validator)
 }
 
-// standbys returns the keys of a role that stand by and are not lost. The one whose DS record was
+// standbys returns the standby keys of a role that are not lost. The key whose DS record was
 // confirmed last comes first.
 func (p *planner) standbys(role registry.KeyRole) (keys []*registry.ZoneKey) {
 	for i := range p.Keys {
@@ -100,8 +105,9 @@ func (p *planner) standbys(role registry.KeyRole) (keys []*registry.ZoneKey) {
 	return keys
 }
 
-// requireOneChoice refuses to pass over a standby key in replacing a lost key that the parent points to.
-// The successor takes over at once, and only the operator knows whose DS record the parent has.
+// requireOneChoice refuses to replace a lost KSK or CSK in a way that would leave a standby key
+// unused. The successor takes over at once, and only the operator knows which key's DS record the
+// parent has.
 func (p *planner) requireOneChoice(next *Succession) error {
 	if !next.Old.Role.IsEntryPoint() || !p.isLost(&next.Old) || isDSSeen(next.Takes) {
 		return nil
@@ -123,14 +129,15 @@ func (p *planner) requireOneChoice(next *Succession) error {
 	return nil
 }
 
-// gate returns the successor by which resolvers come to the given one; nil if there is none.
+// gate returns the key through which resolvers reach the successor k: k itself if it is a KSK or
+// CSK, or else the new KSK of k's new algorithm. It returns nil if there is none.
 func (p *planner) gate(k *registry.ZoneKey) *registry.ZoneKey { return policy.EntryPointOf(p.Keys, k) }
 
 func isDSSeen(k *registry.ZoneKey) bool { return k != nil && !k.DSSeenAt.IsZero() }
 
-// isOffered reports whether the parent was given a key of the algorithm that is on its way, and may
-// point to it by now. With the old key gone that one is the quickest way, for its signatures are in
-// the zone already.
+// isOffered reports whether the parent was given an incoming key of the algorithm, and may point to
+// it by now. If the old key is lost, that key is the quickest replacement, because its signatures
+// are in the zone already.
 func (p *planner) isOffered(algorithm uint8) bool {
 	offered := false
 	for i := range p.Keys {
@@ -144,7 +151,7 @@ func (p *planner) isOffered(algorithm uint8) bool {
 	return offered
 }
 
-// toReplace returns the active keys that a rollover is about.
+// toReplace returns the active keys that a rollover replaces. See BeginRollover for the parameters.
 func (p *planner) toReplace(role registry.KeyRole, algorithm uint8, emergency bool) ([]registry.ZoneKey, error) {
 	active := slices.DeleteFunc(slices.Clone(p.Keys), func(k registry.ZoneKey) bool { return k.State != registry.KeyActive })
 	if len(active) == 0 {

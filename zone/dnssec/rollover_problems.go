@@ -35,7 +35,7 @@ const takeOverTime = time.Minute
 
 // Problem is something about a zone's keys that needs an operator.
 type Problem struct {
-	// ID names the key and the step. It does not depend on the words.
+	// ID names the key and the step. It does not depend on the wording of Text and Step.
 	ID string
 	// Text says what is wrong, and Step what to do next.
 	Text, Step string
@@ -112,12 +112,15 @@ func (p *planner) missingKeyProblem(k *registry.ZoneKey) Problem {
 		"or your copy has it", k.State, k.Tag, p.TLD.Name)
 }
 
+// isAway reports whether the leader lacks the private half of the key, although the key is older
+// than takeOverTime.
 func (s *RolloverInput) isAway(k *registry.ZoneKey) bool {
 	return s.AtHand != nil && !s.AtHand(k.ID) && s.Now.Sub(k.CreatedAt) >= takeOverTime
 }
 
-// leavesWithOther reports whether the key is of no use without another of a new algorithm that is out
-// of reach too and that the parent points to: what to do about that one comes first.
+// leavesWithOther reports whether k is a successor of a new algorithm that is useless without
+// another successor of that algorithm, which is also missing from the leader and to which the
+// parent points. The problem of that other key has to be dealt with first.
 func (s *RolloverInput) leavesWithOther(k *registry.ZoneKey) bool {
 	return slices.ContainsFunc(s.Keys, func(o registry.ZoneKey) bool {
 		return o.ID != k.ID && k.IsSuccessor() && o.IsSuccessor() && o.Algorithm == k.Algorithm && policy.IsNewAlgorithm(s.Keys, k.Algorithm) &&

@@ -10,8 +10,9 @@ import (
 	"cadastre/registry/policy"
 )
 
-// Replacing a lost or stolen key takes several steps, and a later one that comes too early makes the
-// whole zone fail validation. So an operator is only ever told the next one, which follows from the keys.
+// Replacing a lost or stolen key takes several steps, and a step that comes too early makes the
+// whole zone fail validation. An operator is therefore only ever told the next step, which is
+// derived from the state of the keys.
 
 // step is what an operator does next. Its name becomes part of a Problem's ID.
 type step struct{ name, text string }
@@ -20,14 +21,15 @@ func newStep(name, format string, args ...any) step {
 	return step{name: name, text: fmt.Sprintf(format, args...)}
 }
 
-// about returns the problem of a key for which this is the next step.
+// about returns a Problem of the key k, with the formatted text and with s as its next step.
 func (s step) about(k *registry.ZoneKey, format string, args ...any) Problem {
 	return Problem{ID: fmt.Sprintf("%d/%s", k.Tag, s.name), Text: fmt.Sprintf(format, args...), Step: s.text}
 }
 
 func timeText(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// after returns the next step if its time has come, and else the wait for it.
+// after returns next once the time until has come. Before that, it returns a step that tells the
+// operator to wait for what.
 func (p *planner) after(until time.Time, what string, next step) step {
 	if !p.Now.Before(until) {
 		return next
@@ -41,12 +43,12 @@ func (p *planner) activeEntry() *registry.ZoneKey {
 	return p.find(func(k *registry.ZoneKey) bool { return k.State == registry.KeyActive && k.Role.IsEntryPoint() })
 }
 
-// dsCached returns until when caches may have a DS set that the parent has replaced at a time.
+// dsCached returns until when caches may have a DS set that the parent replaced at the given time.
 func (p *planner) dsCached(replaced time.Time) time.Time {
 	return policy.CachedUntil(p.TLD, replaced, policy.DSTTL(p.TLD), p.Guard.DSUntil)
 }
 
-// stepForLostKey is for a zone that lacks the private half of an active key.
+// stepForLostKey returns the next step for a zone that lacks the private half of an active key.
 func (p *planner) stepForLostKey() step {
 	roll := newStep("roll", "cadastre key roll %s --emergency", p.TLD.Name)
 	entry := p.activeEntry()
@@ -68,7 +70,8 @@ func (p *planner) stepForLostKey() step {
 	}
 }
 
-// stepToPrepareParent has resolvers learn the DS record of a new key before that replaces a lost one.
+// stepToPrepareParent returns the next step towards having resolvers learn the DS record of a new
+// key before that key replaces a lost one. roll is the step that follows once they have.
 func (p *planner) stepToPrepareParent(lost *registry.ZoneKey, roll step) step {
 	next := p.replacementOf(lost)
 	switch {
@@ -95,7 +98,7 @@ func (p *planner) stepToPrepareParent(lost *registry.ZoneKey, roll step) step {
 	}
 }
 
-// replacementOf returns the key that an emergency rollover would put in the place of another, or nil.
+// replacementOf returns the key that an emergency rollover would put in the place of old, or nil.
 func (p *planner) replacementOf(old *registry.ZoneKey) *registry.ZoneKey {
 	coming := p.find(func(k *registry.ZoneKey) bool { return k.IsSuccessor() && k.Role == old.Role && !p.isLost(k) })
 	if coming != nil {
@@ -109,13 +112,14 @@ func (p *planner) replacementOf(old *registry.ZoneKey) *registry.ZoneKey {
 	return nil
 }
 
-// addDS asks for a further DS record at the parent.
+// addDS returns the words that ask the operator to have the parent add the key's DS record.
 func (p *planner) addDS(k *registry.ZoneKey) string {
 	record := strings.Join(strings.Fields(DelegationSigner(p.TLD, k).String()), " ")
 	return fmt.Sprintf("have the parent add %q beside the old DS record", record)
 }
 
-// dsCacheHours is for how long caches may have a DS set that the parent replaces now.
+// dsCacheHours returns for how many hours, rounded up, caches may have a DS set that the parent
+// replaces now.
 func (p *planner) dsCacheHours() int {
 	return int((p.dsCached(p.Now).Sub(p.Now) + time.Hour - 1) / time.Hour)
 }
@@ -125,8 +129,9 @@ func (p *planner) stepToGiveDS(k *registry.ZoneKey) step {
 		"cadastre key ds-seen %[1]s %d", p.TLD.Name, k.Tag)
 }
 
-// stepForStolenKey is for an urgent successor. It takes over as soon as its DS record is confirmed, so
-// the wait for caches comes before that.
+// stepForStolenKey returns the next step for the successor in an emergency rollover. The successor
+// takes over as soon as its DS record is confirmed, so the operator has to wait for caches before
+// confirming it.
 func (p *planner) stepForStolenKey(next *registry.ZoneKey) step {
 	if policy.IsNewAlgorithm(p.Keys, next.Algorithm) { // the two DS records cannot stay side by side
 		return p.stepToGiveDS(next)
@@ -139,7 +144,9 @@ func (p *planner) stepForStolenKey(next *registry.ZoneKey) step {
 		p.addDS(next), p.dsCacheHours(), confirm)
 }
 
-// oldDSProblem asks for the last step, once the parent points to the key that has taken over.
+// oldDSProblem returns the problem that asks for the last step of an emergency rollover, the
+// removal of the old key's DS record. It reports false until the parent points to the key that has
+// taken over.
 func (p *planner) oldDSProblem(old *registry.ZoneKey) (Problem, bool) {
 	entry := p.activeEntry()
 	if !isDSSeen(entry) {
@@ -156,7 +163,8 @@ func (p *planner) oldDSProblem(old *registry.ZoneKey) (Problem, bool) {
 	return next.about(old, "the parent may still point to key %d, which was replaced in an emergency", old.Tag), true
 }
 
-// stepBackToValidation is for a key that took over while the parent had no DS record.
+// stepBackToValidation returns the next step for a key that took over while the parent had no DS
+// record.
 func (p *planner) stepBackToValidation(k *registry.ZoneKey) step {
 	stillSigns := func(o registry.ZoneKey) bool { return o.State == registry.KeyRetiring && o.ObservedAt.IsZero() }
 	if !p.inKeySet(k) || slices.ContainsFunc(p.Keys, stillSigns) {

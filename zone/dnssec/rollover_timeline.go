@@ -16,7 +16,7 @@ type Event struct {
 	Text string
 }
 
-// maxEvents bounds a timeline: the longest rollover has some thirty.
+// maxEvents bounds a timeline. The longest rollover has some thirty events.
 const maxEvents = 200
 
 // Timeline returns the future events of the keys, assuming that publishing takes no time and the
@@ -71,8 +71,9 @@ func simulate(s *RolloverInput) []Event {
 	return events
 }
 
-// untilKnown returns the end of what it costs that a key signs the zone before it was in the DNSKEY set,
-// if the move has it do so.
+// untilKnown handles a move that makes a key sign the zone before the key was in the DNSKEY set. It
+// returns the event at which all resolvers know the key, and the harm of that ends. For other moves
+// it returns nil.
 func untilKnown(s *RolloverInput, m Move) []Event {
 	if m.From != registry.KeyStandby || m.To != registry.KeyActive ||
 		!slices.ContainsFunc(s.Keys, func(k registry.ZoneKey) bool { return k.ID == m.ID && k.IsSuccessor() && k.Role.SignsZone() }) {
@@ -84,7 +85,7 @@ func untilKnown(s *RolloverInput, m Move) []Event {
 	}}
 }
 
-// wanting returns a key that waits for the parent.
+// wanting returns a key that waits for the parent to publish its DS record, or nil.
 func wanting(s *RolloverInput) *registry.ZoneKey {
 	for i := range s.Keys {
 		if k := &s.Keys[i]; k.State == registry.KeyReady && k.DSSeenAt.IsZero() || k.State == registry.KeyActive && !k.DSMissingAt.IsZero() {

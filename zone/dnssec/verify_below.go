@@ -9,8 +9,8 @@ import (
 	"cadastre/zone"
 )
 
-// readBelow has those names checked with the publication that stay as they are below one that
-// ceases to be a cut: what was glue is to be signed from then on.
+// readBelow adds to the check the unchanged names below a name that ceases to be a zone cut in this
+// publication. Their records were glue, and have to be signed from then on.
 func (c *checker) readBelow(changes []Change) error {
 	if c.req.Keys == nil {
 		return nil
@@ -41,8 +41,9 @@ func (c *checker) readBelow(changes []Change) error {
 	return nil
 }
 
-// checkEmptyNames checks that the names without records above or at those that change have their
-// place in a chain of NSEC3 records if authoritative ones lie below them (RFC 5155 section 7.1).
+// checkEmptyNames checks the names without records that change, or that lie above a name that
+// changes. If authoritative records lie below such a name, the name must have its place in the
+// NSEC3 chain (RFC 5155 section 7.1).
 func (c *checker) checkEmptyNames() error {
 	if _, kept := c.req.way(registry.DenialNSEC3); !kept {
 		return nil
@@ -73,7 +74,7 @@ func (c *checker) checkEmptyNames() error {
 	return nil
 }
 
-// hasRecords reports whether the name has any once the publication is in force.
+// hasRecords reports whether the name has any records once the publication is in force.
 func (c *checker) hasRecords(name registry.DomainName) bool {
 	if owner := c.changed[name]; owner != nil {
 		return len(owner.sets) > 0

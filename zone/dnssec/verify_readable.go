@@ -18,9 +18,9 @@ import (
 // it is told otherwise (max-records-per-type).
 const maxRecordsOfType = 100
 
-// checkReadable refuses records that would make a secondary refuse the zone. One that is published
-// already passes: an earlier release may have let it in, and it must not stop the publications
-// that renew the signatures around it or replace it.
+// checkReadable refuses records that would make a secondary refuse the zone. A record that is
+// published already is accepted: an earlier release may have let it in, and it must not stop the
+// publications that renew the signatures around it or that replace it.
 func (c *checker) checkReadable(name registry.DomainName, records []wireRecord) error {
 	for i := range records {
 		r := &records[i]
@@ -35,7 +35,8 @@ func (c *checker) checkReadable(name registry.DomainName, records []wireRecord) 
 	counts := make(map[uint16]int)
 	for i := range records {
 		rrtype := records[i].rrtype
-		if counts[rrtype]++; counts[rrtype] > maxRecordsOfType && rrtype != wireRRSIG { // those count by the type that they cover
+		// BIND counts signatures by the type that they cover
+		if counts[rrtype]++; counts[rrtype] > maxRecordsOfType && rrtype != wireRRSIG {
 			return fmt.Errorf("check %s %s: BIND takes at most %d records of a type", name, dns.Type(rrtype), maxRecordsOfType)
 		}
 	}

@@ -12,14 +12,15 @@ import (
 	"github.com/miekg/pkcs11"
 )
 
-// link is a time of being logged in to a token.
+// link is one login to a token, with its sessions. It lasts until the login is lost.
 type link struct {
 	module   module
-	sessions chan pkcs11.SessionHandle // those not in use
-	lost     chan struct{}             // closed when no call is to begin any more
+	sessions chan pkcs11.SessionHandle // the sessions that are not in use
+	lost     chan struct{}             // closed when no further call may begin
 
-	mu      sync.Mutex
-	private map[string]pkcs11.ObjectHandle // private keys that were found, by id: handles end with the link
+	mu sync.Mutex
+	// private keys that were found, by id; a handle is valid only for this link
+	private map[string]pkcs11.ObjectHandle
 }
 
 func newLink(m module) *link {
@@ -53,7 +54,7 @@ func (l *link) privateKey(session pkcs11.SessionHandle, id []byte) (pkcs11.Objec
 	return handle, nil
 }
 
-// forgetAll drops the handles of keys, one of which is gone.
+// forgetAll drops all cached handles of keys. It is called when one of the keys is gone.
 func (l *link) forgetAll() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -65,11 +66,11 @@ type linker struct {
 	cfg    TokenConfig
 	load   func(path string) (module, error)
 	module module // nil until it is loaded
-	// isOwner is set if the module was initialised here, and not by another user of it in the
-	// process, who also finalises it.
+	// isOwner is set if this linker initialised the module. If another user of the module in the
+	// process did, that user also finalises it.
 	isOwner bool
 	refused *refusedPIN
-	// last is the last link until it is wound up, open how many sessions it has.
+	// last is the most recent link, until it is wound up. open is the number of its sessions.
 	last *link
 	open int
 	// timeout bounds the wait for calls under way.
@@ -147,7 +148,8 @@ func (k *linker) logIn(pin string) error {
 	return k.refused.forget()
 }
 
-// findSlot returns where the token is, if it can bear a login.
+// findSlot returns the slot of the token. It returns an error if the token is locked, or if one
+// more wrong PIN would lock it.
 func (k *linker) findSlot() (uint, error) {
 	slots, err := k.module.GetSlotList(true)
 	if err != nil {
@@ -170,7 +172,8 @@ func (k *linker) findSlot() (uint, error) {
 	return 0, fmt.Errorf("the PKCS #11 module %s has no token with the label %q", k.cfg.Module, k.cfg.Label)
 }
 
-// isRefusal reports whether the token refused the PIN, rather than that it could not be asked.
+// isRefusal reports whether err means that the token refused the PIN, and not that the token could
+// not be asked.
 func isRefusal(err error) bool {
 	code := pkcs11.Error(0)
 	return errors.As(err, &code) && slices.Contains([]uint{
@@ -178,9 +181,9 @@ func isRefusal(err error) bool {
 	}, uint(code))
 }
 
-// windUp closes the sessions of the last link and finalises the module, without which many modules
-// never reach a device again. It waits for the calls under way: the module may only be finalised
-// when there are none.
+// windUp closes the sessions of the last link and finalises the module. Many modules never reach a
+// device again unless they are finalised. windUp waits for the calls under way, because a module
+// may be finalised only when there are none.
 func (k *linker) windUp() error {
 	timeout := time.NewTimer(k.timeout)
 	defer timeout.Stop()
@@ -197,7 +200,7 @@ func (k *linker) windUp() error {
 	k.last = nil
 	if k.isOwner {
 		err := k.module.Finalize()
-		// One that cannot be finalised now may still take new sessions.
+		// A module that cannot be finalised now may still accept new sessions.
 		k.isOwner = err != nil && !errors.Is(err, pkcs11.Error(pkcs11.CKR_CRYPTOKI_NOT_INITIALIZED))
 	}
 	return nil

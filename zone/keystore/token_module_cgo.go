@@ -44,8 +44,8 @@ type signing interface {
 	Sign(session pkcs11.SessionHandle, message []byte) ([]byte, error)
 }
 
-// loadModule loads a vendor's library. It is never unloaded: a call may still be under way in it,
-// and so may threads of its own.
+// loadModule loads a vendor's library. The library is never unloaded, because a call may still be
+// under way in it, and it may have threads of its own.
 func loadModule(path string) (module, error) {
 	loaded := pkcs11.New(path)
 	if loaded == nil {

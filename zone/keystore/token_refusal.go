@@ -12,10 +12,10 @@ import (
 	"cadastre/internal/durable"
 )
 
-// refusedPIN remembers the PIN that a token refused last. Tokens lock for all their users after a
-// few wrong PINs, so none is tried twice, by this process or the next.
+// refusedPIN remembers the PIN that a token refused last. Tokens lock out all their users after a
+// few wrong PINs, so a refused PIN is not tried again, by this process or the next.
 type refusedPIN struct {
-	path string // where a slow hash of it is kept; "": only in memory
+	path string // the file that keeps a slow hash of the PIN; "" keeps it only in memory
 	hash string // of the PIN, "" while none was refused
 }
 
@@ -66,7 +66,7 @@ func (r *refusedPIN) keep(pin string) error {
 	return nil
 }
 
-// forget is called when the token has taken a PIN.
+// forget drops the refused PIN. It is called when the token has accepted a PIN.
 func (r *refusedPIN) forget() error {
 	if r.hash == "" {
 		return nil

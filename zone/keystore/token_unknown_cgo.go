@@ -16,23 +16,26 @@ import (
 )
 
 const (
-	// maxListedKeys bounds the private keys of a token that are looked at, which may be of other programs.
+	// maxListedKeys bounds how many private keys of a token are looked at. They may belong to other
+	// programs.
 	maxListedKeys = 100_000
-	// listPage is how many of them are asked for at a time.
+	// listPage is how many keys are requested from the token at a time.
 	listPage = 64
-	// labelTime is short, because modules limit the length of labels.
+	// labelTime is the layout of the time in a label. It is short, because modules limit the length
+	// of labels.
 	labelTime = "20060102T1504Z"
 )
 
-// label returns the CKA_LABEL of a new key. After the zone and the id, with which releases up to
-// 0.2.0 ended, it has what a note has, and the cluster: others may use the same token.
+// label returns the CKA_LABEL of a new key. The label has the zone and the key's id, which is all
+// that releases up to 0.2.0 wrote. Then come the role and the time, as in a note, and a mark of the
+// cluster, because other clusters may use the same token.
 func (t *Token) label(k *registry.ZoneKey) string {
 	return fmt.Sprintf("cadastre %s %s %s %s %s", k.TLD, k.ID, k.Role, time.Now().UTC().Format(labelTime), t.clusterMark())
 }
 
 func (t *Token) clusterMark() string { return fmt.Sprintf("c%.8s", t.cfg.ClusterID) }
 
-// parseLabel reports false for the key of another program or cluster.
+// parseLabel is the reverse of label. isOurs is false for the key of another program or cluster.
 func (t *Token) parseLabel(label string) (k registry.ZoneKey, isOurs bool) {
 	words := strings.Fields(label)
 	if len(words) < 3 || words[0] != "cadastre" || len(words) > 3 && (len(words) != 6 || words[5] != t.clusterMark()) {
@@ -63,7 +66,7 @@ func (t *Token) unknown(isKnown func(tld registry.DomainName, id string) bool) (
 	return found, nil
 }
 
-// labels returns those of all private keys.
+// labels returns the labels of all private keys in the token.
 func (t *Token) labels() ([]string, error) {
 	var labels []string
 	err := t.do("list the keys", func(l *link, session pkcs11.SessionHandle) error {
@@ -101,7 +104,8 @@ func findPrivateKeys(m module, session pkcs11.SessionHandle) (all []pkcs11.Objec
 	return nil, fmt.Errorf("it has more than %d private keys", maxListedKeys)
 }
 
-// readPublic fills in the algorithm and the public key. A public key can be read as one kind only.
+// readPublic fills in the algorithm and the public key. It tries each algorithm in turn, since a
+// public key can be read as only one kind of key.
 func (t *Token) readPublic(k *registry.ZoneKey) error {
 	id, err := tokenID(k.ID)
 	if err != nil {

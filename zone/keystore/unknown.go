@@ -29,7 +29,8 @@ import (
 // noteSuffix ends the name of the file beside a private key that says what the key is for.
 const noteSuffix = ".json"
 
-// note is what a restore must know of a key that is newer than the backup. It is no secret.
+// note is the content of the file beside a private key. It has what a restore must know about a key
+// that is newer than the backup, and holds nothing secret.
 type note struct {
 	Role      string    `json:"role"`
 	WrittenAt time.Time `json:"written_at"`
@@ -141,8 +142,9 @@ func parseRole(word string) registry.KeyRole {
 	return 0
 }
 
-// readPublic fills in the algorithm and the public key from the sealed file. The seal covers both,
-// so the file is first decrypted without checking it, and then opened as any other.
+// readPublic fills in the algorithm and the public key from the sealed file. The seal authenticates
+// both, so they are needed to open the file. The file is therefore first decrypted without
+// authentication, and then opened in the usual way.
 func (s *Store) readPublic(k *registry.ZoneKey) error {
 	if !s.Enabled() {
 		return ErrDisabled
@@ -171,8 +173,8 @@ func (s *Store) readPublic(k *registry.ZoneKey) error {
 	return err
 }
 
-// peek decrypts a sealed file without authenticating it, and returns nil if it is none. The text
-// begins at block 1 of the key stream (RFC 8439 section 2.8).
+// peek decrypts a sealed file without authenticating it, and returns nil if the file is not sealed.
+// The text begins at block 1 of the key stream (RFC 8439 section 2.8).
 func peek(key, sealed []byte) []byte {
 	rest, isSealed := bytes.CutPrefix(sealed, []byte(sealMagic))
 	if !isSealed || len(rest) < chacha20poly1305.NonceSizeX+chacha20poly1305.Overhead {

@@ -18,7 +18,8 @@ import (
 	"cadastre/zone"
 )
 
-// keyWish is what the CDS and CDNSKEY records at one place ask for (RFC 7344).
+// keyWish is the change of DS records that the CDS and CDNSKEY records at one place ask for (RFC
+// 7344).
 type keyWish struct {
 	cds     []*dns.DS
 	cdnskey []*dns.DNSKEY
@@ -27,7 +28,8 @@ type keyWish struct {
 	signedAt time.Time
 }
 
-// readKeyWish takes the records at owner from answers. It treats them as those of the domain.
+// readKeyWish takes the CDS and CDNSKEY records at owner from the answers. It treats them as
+// records of domain, even if owner is another name.
 func readKeyWish(domain registry.DomainName, owner string, answers ...*dns.Msg) *keyWish {
 	w := &keyWish{}
 	for _, answer := range answers {
@@ -57,7 +59,8 @@ func (w *keyWish) text() string {
 
 func (w *keyWish) isEmpty() bool { return len(w.cds)+len(w.cdnskey) == 0 }
 
-// removesAll reports whether the records are those of RFC 8078 section 4, and no others.
+// removesAll reports whether the records are exactly those with which RFC 8078 section 4 asks to
+// remove all DS records.
 func (w *keyWish) removesAll() bool {
 	return slices.Contains([]string{"0 0 0 00; 0 3 0 AA==", "0 0 0 00; ", "; 0 3 0 AA=="}, w.text())
 }
@@ -98,7 +101,8 @@ func (w *keyWish) signers() ([]registry.DelegationSigner, error) {
 	return zone.DelegationSigners(&registry.Domain{DS: signers}), nil // sorted, and each once
 }
 
-// namedKeys returns the keys that DS records name, and whether each of those names one.
+// namedKeys returns the keys in among that the DS records name. isComplete reports whether every DS
+// record names one of the keys.
 func namedKeys(signers []registry.DelegationSigner, among []*dns.DNSKEY) (keys Keys, isComplete bool) {
 	keys = slices.DeleteFunc(slices.Clone(among), func(key *dns.DNSKEY) bool { return !isNamedBy(key, signers) })
 	return keys, !slices.ContainsFunc(signers, func(ds registry.DelegationSigner) bool {
@@ -111,18 +115,20 @@ func signerOf(ds *dns.DS) registry.DelegationSigner {
 	return registry.DelegationSigner{KeyTag: ds.KeyTag, Algorithm: ds.Algorithm, DigestType: ds.DigestType, Digest: digest}
 }
 
-// dsWish is a change of DS records that has passed all checks. Without records, all are removed.
+// dsWish is a change of DS records that has passed all checks. If ds is empty, all DS records are
+// removed.
 type dsWish struct {
 	ds []registry.DelegationSigner
-	// keys are those of the records, if the TLD takes keys.
+	// keys are the keys that the DS records name. They are set if the TLD takes keys instead of DS
+	// records.
 	keys     Keys
 	signedAt time.Time
-	// addresses is the number of those that agreed.
+	// addresses is the number of name server addresses that agreed on the change.
 	addresses int
 }
 
-// wishedDS returns the DS records that the zone asks for, nil if it asks for no change. The error
-// says why a wish is not granted.
+// wishedDS returns the DS records that the zone asks for, or nil if it asks for no change. The
+// error says why the registry does not make a change that was asked for.
 func (c *child) wishedDS(ctx context.Context) (*dsWish, error) {
 	if c.asksForNoOtherDS(readKeyWish(c.Name, string(c.Name), c.glance(ctx, dns.TypeCDS, dns.TypeCDNSKEY)...)) {
 		return nil, nil
@@ -159,8 +165,8 @@ func (c *child) wishedDS(ctx context.Context) (*dsWish, error) {
 	return out, nil
 }
 
-// trustedByAll returns the zone's keys if the strictest validators would accept it under the DS
-// records. Some use only those with the strongest digest.
+// trustedByAll returns the zone's keys if the strictest validators would accept the zone under the
+// DS records. Some validators use only the DS records with the strongest digest.
 func (z *signedZone) trustedByAll(ds []registry.DelegationSigner) (Keys, error) {
 	strongest := slices.DeleteFunc(slices.Clone(ds), func(d registry.DelegationSigner) bool { return d.DigestType != dns.SHA384 })
 	if len(strongest) > 0 && len(strongest) < len(ds) {
@@ -198,8 +204,8 @@ func (w *keyWish) keysOf(signers []registry.DelegationSigner, inZone Keys) (Keys
 	return keys, nil
 }
 
-// keyWishAt returns what one server asks for. If the domain has DS records, a key that they name
-// must have signed it (RFC 7344 section 4.1).
+// keyWishAt returns what one server asks for. If the domain has DS records, the CDS and CDNSKEY
+// records must be signed by a key that those DS records name (RFC 7344 section 4.1).
 func (c *child) keyWishAt(ctx context.Context, at server) (*keyWish, error) {
 	z, err := c.signedZone(ctx, at)
 	if err != nil {
@@ -219,7 +225,7 @@ func (c *child) keyWishAt(ctx context.Context, at server) (*keyWish, error) {
 	}
 	signers := c.DS
 	problem := "the present DS records do not lead to the zone's keys"
-	if len(signers) == 0 { // the signal vouches for the records, and their signature only dates them
+	if len(signers) == 0 { // the signal of RFC 9615 vouches for the records, and their signature only dates them
 		if signers, err = w.signers(); err != nil {
 			return nil, err
 		}
@@ -303,7 +309,7 @@ func (c *child) dsCommand(w *dsWish, node string, digest []byte) *fsmpb.Command 
 	}
 }
 
-// decisionRecord is what the history keeps as the grounds of an automatic change.
+// decisionRecord returns the reason that the history keeps for an automatic change.
 func decisionRecord(what string, signedAt time.Time, addresses int, node string) string {
 	return fmt.Sprintf("%s; signed from %s, and the same at %d addresses as seen from node %s", what, signedAt.UTC().Format(time.RFC3339), addresses, node)
 }

@@ -1,6 +1,6 @@
 // Package bindkey reads the key files of BIND: Kexample.+013+12345.key with the DNSKEY record, and
-// .private beside it. Knot, ldns and PowerDNS know the format too. No error quotes a file, which
-// may hold a private key whatever its name.
+// the .private file beside it. Knot, ldns and PowerDNS know the format too. No error quotes the
+// content of a file, because any file may hold a private key, whatever its name.
 package bindkey
 
 import (
@@ -29,7 +29,7 @@ const (
 	maxFileBytes = 64 << 10
 	// maxPublicBytes has room for RSA-4096.
 	maxPublicBytes = 600
-	// maxRecords bounds those of a file, which $GENERATE multiplies.
+	// maxRecords bounds the records of a file, whose number $GENERATE can multiply.
 	maxRecords = 1000
 )
 
@@ -47,7 +47,7 @@ type Key struct {
 func ReadPublic(zone registry.DomainName, paths []string) (keys []Key, err error) {
 	for _, path := range paths {
 		if ext := filepath.Ext(path); isCompanion(ext) && slices.Contains(paths, strings.TrimSuffix(path, ext)+".key") {
-			continue // a pattern of the shell brought the key's other files along
+			continue // a shell pattern has matched the key's other files too
 		}
 		text, err := readFile(path)
 		if err != nil {
@@ -64,8 +64,9 @@ func ReadPublic(zone registry.DomainName, paths []string) (keys []Key, err error
 	return keys, nil
 }
 
-// ReadPairs reads keys, each named by any of its files. Those that sign at the time have their
-// private keys; unused names those that are not in the zone then.
+// ReadPairs reads keys, each of which may be named by any of its files. The keys that sign at the
+// time now come with their private keys. unused has the paths, without their endings, of the keys
+// that are not in the zone at that time.
 func ReadPairs(zone registry.DomainName, paths []string, now time.Time) (keys []Key, unused []string, err error) {
 	var seen []string
 	for _, base := range paths {

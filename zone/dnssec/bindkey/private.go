@@ -40,8 +40,8 @@ func parseFields(text string) fields {
 	return f
 }
 
-// use returns the use of a key at a given time, by the times in its .private file. One without any
-// signs.
+// use reports whether a key is published and whether it signs at the time now, according to the
+// times in its .private file. A key without any times is published and signs.
 func (f fields) use(now time.Time) (isPublished, signs bool, err error) {
 	passed := map[string]bool{}
 	for _, name := range []string{"created", "publish", "activate", "inactive", "delete"} {
@@ -58,13 +58,14 @@ func (f fields) use(now time.Time) (isPublished, signs bool, err error) {
 	return (isActivated || passed["publish"]) && !passed["delete"], isActivated && !passed["inactive"], nil
 }
 
-// managedUse is use by a .state file.
+// managedUse is like use, but goes by the states in a .state file.
 func (f fields) managedUse() (isPublished, signs bool) {
 	isOut := func(name string) bool { return f[name] == "rumoured" || f[name] == "omnipresent" }
 	return isOut("dnskeystate"), isOut("zrrsigstate") || isOut("krrsigstate")
 }
 
-// bytes returns a field in base 64, nil if it is missing, damaged or too long.
+// bytes decodes a field that is in base 64. It returns nil if the field is missing, damaged or too
+// long.
 func (f fields) bytes(name string) []byte {
 	value, err := base64.StdEncoding.DecodeString(f[name])
 	if err != nil || len(value) > maxPublicBytes {
@@ -75,7 +76,7 @@ func (f fields) bytes(name string) []byte {
 
 func (f fields) number(name string) *big.Int { return new(big.Int).SetBytes(f.bytes(name)) }
 
-// privateKey returns that of the key in PKCS #8.
+// privateKey returns the private key of k in PKCS #8.
 func (f fields) privateKey(k *Key) ([]byte, error) {
 	if !strings.HasPrefix(f["private-key-format"], "v1.") {
 		return nil, errors.New(`it is not a private key of BIND, which begins with "Private-key-format: v1."`)
@@ -93,9 +94,9 @@ func (f fields) privateKey(k *Key) ([]byte, error) {
 	return x509.MarshalPKCS8PrivateKey(signer)
 }
 
-// signer returns nil if the fields are no key of the algorithm. The public half is computed, and
-// not taken from the DNSKEY record as the reader of package dns does, so that files that do not
-// belong together are found out.
+// signer returns the private key that the fields hold, or nil if they are no key of the algorithm.
+// The public half is computed, and not taken from the DNSKEY record as the reader of package dns
+// does, so that files that do not belong together are detected.
 func (f fields) signer(algorithm uint8) crypto.Signer {
 	secret := f.bytes("privatekey")
 	switch {
