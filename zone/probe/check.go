@@ -53,16 +53,17 @@ type test struct {
 	addresses []netip.Addr
 }
 
-// view is the zone as one address has it.
+// view is the domain's zone as the server at one address serves it.
 type view struct {
 	registry.ServerAnswer
 	soa *dns.Msg
-	// keys is nil unless the DS records lead to them and they have signed the SOA record.
+	// keys are the zone's keys. They are nil unless the DS records lead to them and they have
+	// signed the SOA record.
 	keys Keys
 }
 
-// start runs a part of the test beside the others. Answers come from strangers, so a panic over
-// one must not end the node.
+// start runs a part of the test concurrently with the other parts. Answers come from untrusted
+// servers, so a panic over an answer must not end the node.
 func (t *test) start(server registry.DomainName, part func()) {
 	guarded := func() (err error) {
 		defer panics.Return(&err)
@@ -173,7 +174,8 @@ func findingOf(err error, network, query string) registry.Finding {
 	}
 }
 
-// testSOA reports whether the address serves the domain. One that does not gets no further query.
+// testSOA reports whether the address serves the domain. An address that does not gets no further
+// query.
 func (t *test) testSOA(ctx context.Context, v *view) bool {
 	if v.soa, v.Took = t.askZone(ctx, v, "udp", dns.TypeSOA); v.soa == nil {
 		return false
@@ -291,8 +293,8 @@ func (t *test) compareSerials() {
 	}
 }
 
-// compareKeys finds servers that are each in order but sign with different keys. A resolver takes
-// the keys from one server and the records from another (RFC 8901 section 3).
+// compareKeys finds servers that each validate on their own, but sign with different keys. A
+// resolver may take the keys from one server and the records from another (RFC 8901 section 3).
 func (t *test) compareKeys() {
 	for _, v := range t.views {
 		_, signatures := Records(v.soa, string(t.delegation.Name), dns.TypeSOA)
@@ -303,7 +305,8 @@ func (t *test) compareKeys() {
 	}
 }
 
-// compareNetworks wants two networks in at least one of IPv4 and IPv6 (RFC 2182 section 3.1).
+// compareNetworks adds a finding unless the servers are in two different networks, in at least one
+// of IPv4 and IPv6 (RFC 2182 section 3.1).
 func (t *test) compareNetworks() {
 	var networks []netip.Prefix
 	for _, addr := range t.addresses {
@@ -342,7 +345,7 @@ func (t *test) result() *registry.DelegationTest {
 	return out
 }
 
-// evidence bounds a text that may come from a stranger's server, and makes it printable ASCII.
+// evidence shortens a text that may come from an untrusted server, and makes it printable ASCII.
 func evidence(text string) string {
 	text = strings.Map(func(r rune) rune {
 		if r < ' ' || r > '~' {

@@ -20,9 +20,10 @@ import (
 
 const (
 	// urgentTimeout is how long a name server or the resolver has for an answer while somebody
-	// waits. A slower server fails its domain's users too.
+	// waits for the result. A slower server would fail its domain's users too.
 	urgentTimeout = 2 * time.Second
-	// routineTimeout is the same in the background, where a mistake costs more than the wait.
+	// routineTimeout is the timeout for queries in the background, where a wrong result costs more
+	// than the wait.
 	routineTimeout = 4 * time.Second
 	// maxSockets bounds the queries under way, and with them the open files.
 	maxSockets = 1024
@@ -43,7 +44,8 @@ var (
 	ErrResolver = errors.New("the node's resolver does not answer")
 )
 
-// errBackingOff stands for the silence of a server that was spared a routine query.
+// errBackingOff is returned for a routine query that is not sent because the server has just left
+// other queries unanswered. It counts as the server's silence.
 var errBackingOff = errors.New("timeout for other domains just before")
 
 // Config says how a Client asks.
@@ -86,7 +88,8 @@ type Session struct {
 	client  *Client
 	tld     *registry.TLD
 	urgency registry.Urgency
-	// isNotified is set for work that a stranger can cause, which gets only a share of the queries.
+	// isNotified is set for work that a notification caused. Anybody can send a notification, so
+	// such work gets only a share of the queries.
 	isNotified bool
 }
 
@@ -95,8 +98,8 @@ func (c *Client) Session(tld *registry.TLD, urgency registry.Urgency) *Session {
 	return &Session{client: c, tld: tld, urgency: urgency}
 }
 
-// Ask asks a name server for what it has itself, with signatures: over UDP, and over TCP if the
-// answer does not fit. The answer is to the question, but may have any response code.
+// Ask sends a name server a non-recursive query that asks for signatures too. It uses UDP, and TCP
+// if the answer does not fit. The answer matches the question, but may have any response code.
 func (s *Session) Ask(ctx context.Context, addr netip.Addr, name string, rrtype uint16) (*dns.Msg, error) {
 	answer, _, err := s.ask(ctx, endpoint{addr, "udp"}, name, rrtype)
 	return answer, err
@@ -115,7 +118,8 @@ func (s *Session) ask(ctx context.Context, at endpoint, name string, rrtype uint
 	return answer, took, err
 }
 
-// Resolve asks the resolver. The answer's AuthenticatedData reports whether it has validated it.
+// Resolve asks the resolver. The answer's AuthenticatedData reports whether the resolver has
+// validated the answer.
 func (s *Session) Resolve(ctx context.Context, name string, rrtype uint16) (*dns.Msg, error) {
 	resolve := func(name string, rrtype uint16) (*dns.Msg, error) {
 		answer, _, err := s.exchange(ctx, endpoint{network: "udp"}, new(dns.Msg).SetQuestion(dns.Fqdn(name), rrtype).SetEdns0(udpBytes, true))
@@ -125,14 +129,14 @@ func (s *Session) Resolve(ctx context.Context, name string, rrtype uint16) (*dns
 	if IsLocal(err) || err == nil && (answer.Rcode == dns.RcodeSuccess || answer.Rcode == dns.RcodeNameError) {
 		return answer, err
 	}
-	// A resolver that works knows the root. Then the failure is that of the name.
+	// A resolver that works can resolve the root. If it can, the failure lies with the name.
 	if root, err := resolve(".", dns.TypeNS); err != nil || root.Rcode != dns.RcodeSuccess {
 		return nil, ErrResolver
 	}
 	return answer, err
 }
 
-// Addresses returns the addresses of a name server: those that it comes with, or else those that
+// Addresses returns the addresses of a name server: those in server.Addresses, or else those that
 // the resolver finds. If there are none, the error says why.
 func (s *Session) Addresses(ctx context.Context, server registry.HostAttribute) ([]netip.Addr, error) {
 	if len(server.Addresses) > 0 {
@@ -238,7 +242,7 @@ func (s *Session) send(ctx context.Context, at endpoint, query *dns.Msg) (*dns.M
 	select {
 	case c.sockets <- struct{}{}:
 		defer func() { <-c.sockets }()
-	default: // to wait would let queries that the limits have spread out go together
+	default: // waiting here would bunch up the queries that the limits have spread out
 		return nil, 0, ErrNoSocket
 	}
 	start := time.Now()

@@ -34,10 +34,10 @@ const (
 // serversWish is the delegation that the CSYNC record of one server asks for. It has no servers if
 // there is no such record.
 type serversWish struct {
-	// servers are sorted, and have addresses only if they are inside the domain.
+	// servers are sorted by name. A server has addresses only if it is inside the domain.
 	servers  []registry.HostAttribute
 	signedAt time.Time
-	// addresses is the number of those that agreed.
+	// addresses is the number of name server addresses that agreed on the change.
 	addresses int
 }
 
@@ -47,7 +47,7 @@ func (c *child) isInside(host registry.DomainName) bool {
 	return host == c.Name || host.IsBelow(c.Name)
 }
 
-// presentServers returns the delegation in the form of a wish.
+// presentServers returns the present delegation as a serversWish, so that the two can be compared.
 func (c *child) presentServers() *serversWish {
 	w := &serversWish{}
 	for _, host := range c.Servers {
@@ -61,8 +61,8 @@ func (c *child) presentServers() *serversWish {
 	return w
 }
 
-// wishedServers returns the name servers that the zone asks for, nil if it asks for no change. The
-// error says why a wish is not granted.
+// wishedServers returns the name servers that the zone asks for, or nil if it asks for no change.
+// The error says why the registry does not make a change that was asked for.
 func (c *child) wishedServers(ctx context.Context, state State) (*serversWish, error) {
 	answers := c.glance(ctx, dns.TypeCSYNC)
 	if len(answers) == 0 {
@@ -102,7 +102,8 @@ type verifiedZone struct {
 	keys Keys
 }
 
-// serversWishAt follows RFC 7477 section 3.1: everything is validated, and comes from one serial.
+// serversWishAt returns what the CSYNC record at one server asks for. It follows RFC 7477 section
+// 3.1: all records are validated, and come from one serial of the zone.
 func (c *child) serversWishAt(ctx context.Context, state State, at server) (*serversWish, error) {
 	apex, err := c.signedZone(ctx, at)
 	if err != nil {
@@ -181,7 +182,8 @@ func (z *verifiedZone) servers(ctx context.Context, state State, rrtypes []uint1
 	}
 	if err := state.View(func(tx *store.ReadTx) error {
 		for _, name := range names {
-			if _, isUsed := glue[name]; !isUsed && z.isInside(name) { // the host may exist all the same
+			// the registry may have the host although the domain does not use it
+			if _, isUsed := glue[name]; !isUsed && z.isInside(name) {
 				glue[name] = slices.Clone(zone.Glue(tx, name))
 			}
 		}
@@ -233,8 +235,9 @@ func (z *verifiedZone) serverNames(ctx context.Context) (names []registry.Domain
 	return slices.Compact(names), nil
 }
 
-// read returns validated records and since when they are signed. If there are none, the zone must
-// prove that, or anybody on the way could take a name server's addresses away.
+// read returns validated records, and the time since which they are signed. If there are no
+// records, the zone must prove that. Otherwise an attacker on the path could take away a name
+// server's addresses.
 func (z *verifiedZone) read(ctx context.Context, name registry.DomainName, rrtype uint16) ([]dns.RR, time.Time, error) {
 	answer, err := z.answer(ctx, z.at, name, rrtype)
 	if err != nil {

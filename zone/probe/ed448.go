@@ -17,8 +17,9 @@ const (
 	rrsigKeyTagAt    = 16
 )
 
-// verifySignature is sig.Verify with Ed448 (RFC 8080), which the DNS library lacks. For an algorithm
-// that neither has, or an RSA key that they cannot use, it returns dns.ErrAlg.
+// verifySignature is like sig.Verify, but also supports Ed448 (RFC 8080), which the DNS library
+// lacks. It returns dns.ErrAlg for any other algorithm that the library lacks, and for an RSA key
+// that the library cannot use.
 func verifySignature(sig *dns.RRSIG, key *dns.DNSKEY, records []dns.RR) error {
 	if isUnsupportedRSA(key) {
 		return dns.ErrAlg
@@ -29,8 +30,9 @@ func verifySignature(sig *dns.RRSIG, key *dns.DNSKEY, records []dns.RR) error {
 	if key.Protocol != 3 || !strings.EqualFold(sig.SignerName, key.Hdr.Name) {
 		return dns.ErrKey
 	}
-	// The library puts records into canonical form only to sign them. With Ed25519 it hands all of
-	// that to the signer, and it takes no key tag of zero.
+	// The library puts records into canonical form only in order to sign them. For Ed25519 it hands
+	// all of that data to the signer, so a pretended Ed25519 signing captures it. The library does
+	// not accept a key tag of zero. The real algorithm and key tag are put back afterwards.
 	var signed signedData
 	standIn := *sig
 	standIn.Algorithm = dns.ED25519

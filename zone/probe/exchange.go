@@ -15,9 +15,11 @@ import (
 )
 
 const (
-	// udpBytes is the size of the answers that a query asks for, which no common path fragments.
+	// udpBytes is the largest UDP answer that a query asks for. No common path fragments an answer
+	// of this size.
 	udpBytes = 1232
-	// maxUDPBytes is what is read of a datagram, for servers that send more than they were asked to.
+	// maxUDPBytes is how much of a datagram is read, for servers that send more than they were
+	// asked to.
 	maxUDPBytes = 4096
 	// maxTCPBytes bounds an answer. The keys of a zone in the middle of an algorithm rollover with
 	// the largest RSA keys take half of it.
@@ -26,7 +28,8 @@ const (
 	maxStrayDatagrams = 8
 )
 
-// errMalformed stands for bytes that are not an answer to the question, errTooLarge for too many.
+// errMalformed is for bytes that are not an answer to the question, and errTooLarge is for an
+// answer above maxTCPBytes.
 var (
 	errMalformed = errors.New("malformed answer")
 	errTooLarge  = errors.New("answer too large")
@@ -67,7 +70,7 @@ func exchangeOver(ctx context.Context, dial DialFunc, network, address string, q
 	return exchangeUDP(conn, query, deadline, mayRepeat)
 }
 
-// NewQuery returns a query for what a name server has itself, with signatures.
+// NewQuery returns a non-recursive query that asks for signatures too.
 func NewQuery(name string, rrtype uint16) *dns.Msg {
 	query := new(dns.Msg).SetQuestion(dns.Fqdn(name), rrtype).SetEdns0(udpBytes, true)
 	query.RecursionDesired = false

@@ -24,8 +24,8 @@ import (
 // followActor is who the history names as the author of automatic changes.
 const followActor = "automation"
 
-// Follower is the job that has DS records and name servers follow what a domain's own zone asks
-// for. All its fields are required.
+// Follower is the job that updates a domain's DS records and name servers to what the domain's own
+// zone asks for, with CDS, CDNSKEY and CSYNC records. All its fields are required.
 type Follower struct {
 	NodeID   string
 	Client   *Client
@@ -91,7 +91,7 @@ func (f *Follower) logRefusal(name registry.DomainName, about string, why error)
 	f.Log.Info("a delegation does not follow its zone", "domain", name, "records", about, "reason", why)
 }
 
-// child is one look at the zone of a domain.
+// child queries the child zone, that is a domain's own zone, during one visit or test.
 type child struct {
 	*Session
 	*registry.Delegation
@@ -120,8 +120,9 @@ func (c *child) answer(ctx context.Context, at server, name registry.DomainName,
 	return answer, nil
 }
 
-// glance asks one server after the other until one answers. Nearly every zone wishes for no change,
-// and one server that says so is enough, because a change needs them all (RFC 9975).
+// glance asks one server after the other until one answers for all the types. Nearly every zone
+// asks for no change, and one server that says so is enough, because a change needs the agreement
+// of all servers (RFC 9975).
 func (c *child) glance(ctx context.Context, rrtypes ...uint16) (answers []*dns.Msg) {
 	for _, host := range c.Servers {
 		addresses, _ := c.Addresses(ctx, host) // the weekly test reports such faults
@@ -141,7 +142,7 @@ func (c *child) glance(ctx context.Context, rrtypes ...uint16) (answers []*dns.M
 	return nil
 }
 
-// reply is what one server has, or why it is not known.
+// reply is the value that one server has given, or the error that says why there is none.
 type reply[T any] struct {
 	from  server
 	value T
@@ -169,7 +170,7 @@ func askEach[T any](ctx context.Context, c *child, ask func(at server) (T, error
 	for i := range all {
 		if r := &all[i]; r.err == nil {
 			work.Go(func() {
-				defer panics.Return(&r.err) // answers come from strangers
+				defer panics.Return(&r.err) // answers come from untrusted servers
 				r.value, r.err = ask(r.from)
 			})
 		}
@@ -188,9 +189,9 @@ func askEach[T any](ctx context.Context, c *child, ask func(at server) (T, error
 	return replies
 }
 
-// wish is what a server's records ask of the registry.
+// wish is the change that a server's records ask the registry to make.
 type wish interface {
-	// text is the same for servers that agree.
+	// text returns a string that is the same for servers that agree.
 	text() string
 }
 
@@ -245,8 +246,9 @@ func (z *signedZone) trusted(ds []registry.DelegationSigner, isStrict bool) (Key
 	return keys, nil
 }
 
-// signedAt verifies a set of records, and returns when the newest valid signature begins. A
-// signature over a wildcard does not count, because nothing proves that the name has no records itself.
+// signedAt verifies a set of records, and returns the inception of the newest valid signature. A
+// signature over a wildcard does not count, because nothing proves that the name has no records of
+// its own.
 func (k Keys) signedAt(records []dns.RR, signatures []*dns.RRSIG, now time.Time) (newest time.Time, isValid bool) {
 	for _, sig := range signatures[:min(len(signatures), maxVerifications)] {
 		if int(sig.Labels) != dns.CountLabel(sig.Hdr.Name) || k.verify(records, []*dns.RRSIG{sig}, now) != nil {

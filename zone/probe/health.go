@@ -17,14 +17,15 @@ import (
 )
 
 const (
-	// maxSuspects bounds the failing domains that a node follows before they are recorded: some 30 MB.
-	// Others are found again a week later.
+	// maxSuspects bounds the failing domains that a node tracks before they are recorded, which
+	// take some 30 MB. Further failing domains are found again a week later.
 	maxSuspects = 200_000
 	// minFailureGap keeps visits that come close together, as after an outage, from counting twice.
 	minFailureGap = 12 * time.Hour
-	// turnSlack is by how much a visit may be earlier than that of three days before.
+	// turnSlack is by how much a visit may come earlier in the day than the visit three days
+	// before.
 	turnSlack = maxRound
-	// suspectsFile has the suspects.
+	// suspectsFile is the file in which the suspects are saved.
 	suspectsFile = "prober-suspects.json"
 )
 
@@ -46,13 +47,14 @@ type suspect struct {
 	Last     time.Time `json:"last"`
 }
 
-// healthVisit is a visit with what the state has on the delegation.
+// healthVisit is a visit together with what the state records about the delegation.
 type healthVisit struct {
 	*Visit
 	delegation *registry.Delegation
 	// record is nil unless the delegation is recorded as failing.
 	record *registry.FailingDelegation
-	// wasTold says that the state remembers a message, and mayTell that another may be sent.
+	// wasTold is set if the state remembers a message to the registrar about a failure. mayTell is
+	// set if another message may be sent.
 	wasTold, mayTell bool
 }
 
@@ -119,7 +121,8 @@ func stored(findings []registry.Finding) []registry.Finding {
 	return findings[:min(len(findings), registry.MaxStoredFindings)]
 }
 
-// judge tests the delegation, and has another node confirm what fails if there is one.
+// judge tests the delegation. If there is another node with a prober, it has that node confirm the
+// failures.
 func (h *health) judge(ctx context.Context, v *healthVisit, urgency registry.Urgency) verdict {
 	own, err := h.Test(ctx, v.delegation, urgency)
 	if err != nil {
@@ -155,7 +158,7 @@ func answeredAt(test *registry.DelegationTest, f registry.Finding) bool {
 	return slices.ContainsFunc(test.Answers, func(a registry.ServerAnswer) bool { return a.Address == f.Address })
 }
 
-// clear forgets all about a delegation that works or is no longer tested.
+// clear drops the suspect and the records of a delegation that works or is no longer tested.
 func (h *health) clear(ctx context.Context, v *healthVisit) {
 	h.forget(v.Domain.Name)
 	if v.record != nil || v.wasTold && v.mayTell {
@@ -178,8 +181,8 @@ func (h *health) report(ctx context.Context, v *healthVisit, report *fsmpb.Deleg
 	return err == nil
 }
 
-// suspect has the delegation tested again tomorrow, counts a failure if there was one, and returns
-// how it stands.
+// suspect makes the delegation a suspect, so that it is tested again tomorrow. It counts a failure
+// if hasFailed is true, and returns the updated suspect.
 func (h *health) suspect(v *healthVisit, hasFailed bool) suspect {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -221,8 +224,8 @@ func (h *health) load() {
 	maps.Copy(h.suspects, suspects)
 }
 
-// save writes the suspects, without those that have had no visit for more than a week because they
-// are gone or another node's.
+// save writes the suspects to their file. It drops the suspects that have had no visit for more
+// than a week, because their domains are gone or are now visited by another node.
 func (h *health) save(now time.Time) {
 	h.mu.Lock()
 	maps.DeleteFunc(h.suspects, func(_ registry.DomainName, s suspect) bool { return now.Sub(s.Last) > week+day })

@@ -24,15 +24,16 @@ const (
 
 const (
 	// silencesBeforeBackOff is how many queries in a row an address must leave unanswered before
-	// routine tests spare it.
+	// routine tests stop asking it for a while.
 	silencesBeforeBackOff = 3
-	// minBackOff and maxBackOff bound for how long they do; the time doubles with each further silence.
+	// minBackOff and maxBackOff bound how long routine tests do not ask a silent address. The time
+	// doubles with each further silence.
 	minBackOff = 30 * time.Second
 	maxBackOff = 30 * time.Minute
 	// maxSilentServers bounds the addresses whose silence is remembered. Others are simply asked.
 	maxSilentServers = 1 << 15
-	// sweepGap is how often limits that no longer hold anything back are forgotten. So their number
-	// is bounded by the queries of that time.
+	// sweepGap is how often the limits that no longer hold any query back are deleted. The number
+	// of limits is thus bounded by the number of queries in that time.
 	sweepGap = 10 * time.Second
 )
 
@@ -51,7 +52,7 @@ func networkOf(addr netip.Addr) netip.Prefix {
 type allowance struct {
 	// busyUntil is when the queries so far would have ended at the steady rate.
 	busyUntil time.Time
-	// nextTurn is when the next query of the background may go.
+	// nextTurn is when the next background query may be sent.
 	nextTurn time.Time
 }
 
@@ -114,8 +115,8 @@ func (l *limiter) limitsOf(addr netip.Addr) []limit {
 	return []limit{{of(netip.PrefixFrom(addr, addr.BitLen())), ServerQueriesPerSecond}, {of(networkOf(addr)), NetworkQueriesPerSecond}, node}
 }
 
-// awaitTurn spreads the queries of the background evenly over half of each limit, in the order in
-// which they come. So their queue is here, where urgent queries do not wait.
+// awaitTurn spreads background queries evenly over half of each limit, in the order in which they
+// come. Background queries thus queue up here, in a queue that urgent queries bypass.
 func (l *limiter) awaitTurn(ctx context.Context, addr netip.Addr) error {
 	for i, isLast := 0, false; !isLast; i++ {
 		l.mu.Lock()
@@ -135,7 +136,8 @@ func (l *limiter) awaitTurn(ctx context.Context, addr netip.Addr) error {
 }
 
 // awaitNotifiedTurn spreads the queries that follow notifications over a fifth of the node's limit.
-// Anybody can send those, and must not keep the tests before registrars' commands from ending in time.
+// Anybody can send a notification, and that must not keep the tests for which registrars' commands
+// wait from ending in time.
 func (l *limiter) awaitNotifiedTurn(ctx context.Context) error {
 	l.mu.Lock()
 	now := time.Now()
@@ -192,7 +194,7 @@ func (l *limiter) sweep(now time.Time) {
 	}
 }
 
-// isBackingOff reports whether routine queries spare the endpoint now.
+// isBackingOff reports whether routine queries currently leave the endpoint alone.
 func (l *limiter) isBackingOff(at endpoint, now time.Time) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -20,21 +20,21 @@ const (
 	noticesPerGap = 2
 	// minVisitGap is the least time between two visits of a domain, however many notifications come.
 	minVisitGap = 5 * time.Second
-	// revisitGap is when a domain is visited a second time, because its secondary servers may not have
-	// had the change at first.
+	// revisitGap is the time after which a domain is visited a second time, because its secondary
+	// servers may not have had the change at the first visit.
 	revisitGap = 30 * time.Second
-	// maxNotices bounds the domains that wait: what is passed on in a few minutes.
+	// maxNotices bounds the domains that wait to about as many as are passed on in a few minutes.
 	maxNotices = 2000
-	// noticesPerSecond and noticeBurst are what one sender may have visited.
+	// noticesPerSecond and noticeBurst limit how many visits one sender may cause.
 	noticesPerSecond = 2
 	noticeBurst      = 100
-	// requestTimeout bounds the way to a node with a prober.
+	// requestTimeout bounds the time to pass a request on to a node with a prober.
 	requestTimeout = 3 * time.Second
 )
 
-// Notices turns the notifications of DNS operators (RFC 9859) into visits. Anybody can send one, so
-// they only say when to look, and are bounded by sender, by domain and in all. What is dropped waits
-// for its daily visit.
+// Notices turns the notifications of DNS operators (RFC 9859) into visits. Anybody can send a
+// notification, so it only says when to look at a domain, and notifications are limited by sender,
+// by domain and in total. A domain whose notification is dropped waits for its daily visit.
 type Notices struct {
 	state   State
 	request func(context.Context, registry.DomainName) error
@@ -47,12 +47,13 @@ type Notices struct {
 // notice is a domain that waits for a visit, or has just had one.
 type notice struct {
 	name registry.DomainName
-	// visits is how many are to come. Without any, the notice is forgotten at due.
+	// visits is the number of visits that are still to come. If it is 0, the notice is deleted at
+	// the time due.
 	visits         int
 	due, visitedAt time.Time
 }
 
-// NewNotices returns notices that are passed on with request, once Run runs.
+// NewNotices returns a Notices whose Run calls request for each domain that is to be visited.
 func NewNotices(state State, request func(context.Context, registry.DomainName) error) *Notices {
 	return &Notices{
 		state: state, request: request, waiting: map[registry.DomainName]*notice{},
@@ -128,7 +129,7 @@ func (n *Notices) Run(ctx context.Context) {
 	for pause.For(ctx, noticeGap) == nil {
 		for _, name := range n.take(time.Now()) {
 			requesting, cancel := context.WithTimeout(ctx, requestTimeout)
-			_ = n.request(requesting, name) // the second visit, or the daily one, makes up for it
+			_ = n.request(requesting, name) // if it fails, the second visit or the daily one makes up for it
 			cancel()
 		}
 	}

@@ -19,10 +19,11 @@ import (
 const (
 	// maxRequests bounds the domains that wait for a visit out of turn.
 	maxRequests = 4096
-	// maxRequestsOfRegistrar leaves room for others when one registrar's name servers notify of all their zones.
+	// maxRequestsOfRegistrar leaves room for other registrars when one registrar's name servers
+	// send notifications for all their zones.
 	maxRequestsOfRegistrar = maxRequests / 4
-	// testTimeout bounds a test whose caller has set no earlier end. Most of it is for the wait
-	// behind the other tests of the background.
+	// testTimeout bounds a test whose caller has set no earlier deadline. Most of this time is for
+	// waiting behind other background tests.
 	testTimeout = 5 * time.Minute
 )
 
@@ -38,7 +39,7 @@ type Proposer interface {
 
 // Peers are the nodes that have a prober.
 type Peers interface {
-	// Live returns those that answer now, this one among them, by id.
+	// Live returns the ids of the nodes that answer now, including this node.
 	Live(ctx context.Context) []string
 	TestOn(ctx context.Context, nodeID string, d *registry.Delegation, urgency registry.Urgency) (*registry.DelegationTest, error)
 }
@@ -62,8 +63,8 @@ type Prober struct {
 	Options
 	health *health
 	jobs   []Job
-	// urgent holds a place for each urgent test. More at once would only share the node's queries,
-	// so that none ends in time.
+	// urgent limits the number of concurrent urgent tests. More tests at once would only share the
+	// node's queries, so that none would end in time.
 	urgent   *shares.Semaphore
 	requests chan registry.DomainName
 
@@ -122,8 +123,9 @@ func (p *Prober) Test(ctx context.Context, d *registry.Delegation, urgency regis
 	return test, nil
 }
 
-// admit takes a place for an urgent test. It gives up after half of the test's time: under a flood,
-// tests that begin later would use up the queries and all end without a result.
+// admit waits for room for an urgent test, and reports whether it got it. It gives up after half of
+// the test's time: under a flood, tests that began later would use up the queries and all end
+// without a result.
 func (p *Prober) admit(ctx context.Context, party registry.RegistrarID) bool {
 	deadline, _ := ctx.Deadline()
 	ctx, cancel := context.WithTimeout(ctx, time.Until(deadline)/2)
