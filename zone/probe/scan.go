@@ -17,16 +17,17 @@ import (
 )
 
 const (
-	// minRound and maxRound bound the part of the schedule that one walk over all names serves. A
-	// node that is killed repeats one round when it is back.
+	// A round is one walk over all names, which serves one stretch of the schedule. minRound and
+	// maxRound bound the length of that stretch. A node that is killed repeats one round when it is
+	// back.
 	minRound = 10 * time.Minute
 	maxRound = time.Hour
-	// clockGap is how often the scan looks whether a round is due.
+	// clockGap is how often the scan checks whether a round is due.
 	clockGap = 500 * time.Millisecond
 	// namesPerView bounds the names for which one view of the state is held.
 	namesPerView = 4096
-	// maxWorkers bounds the visits under way. requestWorkers are kept for requests, so that those
-	// never wait for a round.
+	// maxWorkers bounds the visits under way. requestWorkers are reserved for requested visits, so
+	// that a request never waits for a round.
 	maxWorkers     = 256
 	requestWorkers = 16
 	// visitTimeout bounds one job's work for one domain.
@@ -37,21 +38,24 @@ const (
 	scanFile = "prober-scan.json"
 )
 
-// Visit is a domain's turn. Every domain has one each day, on one of the nodes with a prober.
+// Visit is one occasion on which the jobs look at a domain. Every domain gets one visit each day,
+// on one of the nodes with a prober.
 type Visit struct {
 	TLD    *registry.TLD
 	Domain *registry.Domain
 	// Now is registry time.
 	Now time.Time
-	// IsWeekly is set for one of seven visits, and IsRequested for one out of turn.
+	// IsWeekly is set for one in seven daily visits. IsRequested is set for a visit that was
+	// requested out of turn.
 	IsWeekly, IsRequested bool
 }
 
 // Job is periodic work for domains.
 type Job interface {
 	// Plan returns the work for a visit, or nil if there is none. It is called for domains in any
-	// state, and from many goroutines. The work runs after the view has ended. A visit can come twice,
-	// also on two nodes at once, so what it commits must say on which state it is based.
+	// state, and from many goroutines. The work runs after the view has ended. A visit can happen
+	// twice, even on two nodes at once, so a command that the work commits must say on which state
+	// it is based.
 	Plan(tx *store.ReadTx, v *Visit) (work func(context.Context))
 }
 
@@ -69,7 +73,8 @@ func (p *Prober) Run(ctx context.Context) {
 	}
 }
 
-// resume reads the prober's files, and returns up to when it had done the schedule.
+// resume reads the prober's files, and returns the time up to which this node had done the
+// schedule.
 func (p *Prober) resume() (through time.Time) {
 	p.health.load()
 	p.load(scanFile, &through)
@@ -91,7 +96,8 @@ func (p *Prober) serveRequests(ctx context.Context) {
 	}
 }
 
-// catchUp does the rounds that are due, and returns up to when the schedule is done.
+// catchUp does the rounds that are due since through, and returns the time up to which the schedule
+// is done.
 func (p *Prober) catchUp(ctx context.Context, through time.Time) time.Time {
 	for savedAt := time.Now(); ; {
 		now, hasWork, err := p.look()
@@ -104,7 +110,7 @@ func (p *Prober) catchUp(ctx context.Context, through time.Time) time.Time {
 		case through.IsZero() || through.After(now):
 			p.save(scanFile, now)
 			return now
-		case now.Sub(through) > week: // a week has every domain's turn
+		case now.Sub(through) > week: // every domain has its weekly turn within one week
 			through = now.Add(-week)
 		}
 		p.lag.Store(int64(max(now.Sub(through)-minRound, 0)))
@@ -128,7 +134,8 @@ func (p *Prober) look() (now time.Time, hasWork bool, err error) {
 	err = p.State.View(func(tx *store.ReadTx) error {
 		now = tx.Now()
 		if hasWork = slices.ContainsFunc(tx.TLDs(), func(tld *registry.TLD) bool { return !tld.Policy.Automation.IsOff() }); !hasWork {
-			// What the tests have left behind is cleared away after they were switched off.
+			// After the tests were switched off, visits still have to clear away the records that
+			// the tests left.
 			tx.EachFailing("", "", "", func(*registry.FailingDelegation) bool { hasWork = true; return false })
 			tx.EachFailingNotice(func(registry.DomainName) bool { hasWork = true; return false })
 		}
@@ -240,7 +247,8 @@ func (p *Prober) load(file string, value any) {
 	}
 }
 
-// save replaces one of the prober's files. Its loss in a power cut is not worth a wait for the disk.
+// save replaces one of the prober's files. It does not sync the file, because losing it in a power
+// cut is not worth a wait for the disk.
 func (p *Prober) save(file string, value any) {
 	path := filepath.Join(p.Dir, file)
 	content, err := json.Marshal(value)

@@ -11,8 +11,9 @@ const (
 	week = 7 * day
 )
 
-// A domain's place in the schedule follows from its name alone: a second of the week, and with it a
-// second of each day. So all nodes agree on it without a word, and nothing is stored for a domain.
+// A domain's place in the schedule follows from its name alone. The name determines a second of the
+// week, and with it a second of each day. All nodes therefore agree on the schedule without
+// communicating, and nothing is stored for a domain.
 
 // hashOf is FNV-1a with the final mixing of SplitMix64, and the same in every release.
 func hashOf[T ~string](text T) uint64 {
@@ -29,8 +30,8 @@ func mix(h uint64) uint64 {
 	return h ^ h>>31
 }
 
-// lastTurn returns the latest time up to the given one at which the domain's daily turn came, and
-// whether that was its weekly one.
+// lastTurn returns the latest time up to until at which the domain's daily turn came, and whether
+// that was its weekly turn.
 func lastTurn(name registry.DomainName, until time.Time) (at time.Time, isWeekly bool) {
 	const daySeconds, weekSeconds = int64(day / time.Second), int64(week / time.Second)
 	sinceWeekly := ((until.Unix()-int64(hashOf(name)%uint64(weekSeconds)))%weekSeconds + weekSeconds) % weekSeconds

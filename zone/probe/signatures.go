@@ -25,8 +25,9 @@ const (
 // Keys are the DNSKEY records of a zone, as one server has them.
 type Keys []*dns.DNSKEY
 
-// TrustKeys returns the keys in the answer to a DNSKEY query if a DS record leads to one that has
-// signed them all. The findings have no server. If there are no keys, the first finding says why.
+// TrustKeys returns the keys in the answer to a DNSKEY query, if a DS record leads to a key that
+// has signed the whole set. The findings do not name a server. If no keys are returned, the first
+// finding says why.
 func TrustKeys(name registry.DomainName, answer *dns.Msg, ds []registry.DelegationSigner, now time.Time) (Keys, []registry.Finding) {
 	records, signatures := Records(answer, string(name), dns.TypeDNSKEY)
 	var keys Keys
@@ -76,7 +77,7 @@ func isNamedBy(key *dns.DNSKEY, ds []registry.DelegationSigner) bool {
 }
 
 // Verify returns nil if one of the keys has signed the records of the name and type in the answer,
-// and the signature is valid now. The finding has no server.
+// and the signature is valid now. Otherwise it returns a finding, which does not name a server.
 func (k Keys) Verify(answer *dns.Msg, name string, rrtype uint16, now time.Time) *registry.Finding {
 	records, signatures := Records(answer, name, rrtype)
 	return k.verify(records, signatures, now)
@@ -131,8 +132,8 @@ func validity(sig *dns.RRSIG) string {
 	return fmt.Sprintf("%s to %s UTC", time.Unix(int64(sig.Inception), 0).UTC().Format(layout), time.Unix(int64(sig.Expiration), 0).UTC().Format(layout))
 }
 
-// list returns the texts of the items as one piece of evidence: sorted, so that the order in an
-// answer makes no difference, and each once.
+// list joins the texts of the items for use in a finding. The texts are sorted, so that the order
+// in an answer makes no difference, and duplicates are removed.
 func list[T any](items []T, text func(T) string) string {
 	texts := make([]string, len(items))
 	for i, item := range items {

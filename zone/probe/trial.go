@@ -20,20 +20,22 @@ import (
 const (
 	// trialGap is how often a node looks for changes that are due for a test.
 	trialGap = 2 * time.Second
-	// trialRetryGap is when a test is repeated that could not be completed, or whose result could not
-	// be committed, as while there is no leader.
+	// trialRetryGap is the time after which a test is repeated if it could not be completed, or if
+	// its result could not be committed, for example while there is no leader.
 	trialRetryGap = 5 * time.Second
-	// maxTrials bounds the changes that a node watches, far above what it can make in registry.DSTrialTime.
+	// maxTrials bounds the changes that a node watches. It is far above the number of changes that
+	// a node can make in registry.DSTrialTime.
 	maxTrials = 20_000
 	// maxTrialTests bounds the tests under way, and trialTimeout each of them.
 	maxTrialTests = 32
 	trialTimeout  = 15 * time.Second
-	// maxReasonBytes leaves room in the reason of a command.
+	// maxReasonBytes bounds the description of a failure, to leave room in the reason of a command.
 	maxReasonBytes = 800
 )
 
-// trialTests returns how long after an automatic change of DS records a node tests the domain. The
-// other nodes test once, which covers the first minute if the one that made the change is gone.
+// trialTests returns the times after an automatic change of DS records at which a node tests the
+// domain. isOwn is true for the node that made the change. The other nodes test once, which covers
+// the first minute if the node that made the change is gone.
 func trialTests(isOwn bool) []time.Duration {
 	if isOwn {
 		return []time.Duration{4 * time.Second, 20 * time.Second, 40 * time.Second, 2 * time.Minute, 8 * time.Minute}
@@ -46,7 +48,8 @@ type trialKey struct {
 	atMs int64
 }
 
-// trial is a change that this node watches.
+// trial is an automatic change of DS records that this node watches, in order to undo it if it
+// breaks the domain.
 type trial struct {
 	change *registry.DSChange
 	// due holds the times of the tests to come, on this machine's clock.
@@ -55,8 +58,9 @@ type trial struct {
 	isUnsettled atomic.Bool
 }
 
-// Watch tests the domains whose DS records were just changed automatically, and undoes a change that
-// breaks one, until ctx ends. The changes are in the state, so a node that restarts goes on.
+// Watch tests the domains whose DS records were just changed automatically, and undoes a change
+// that breaks a domain, until ctx ends. The changes are recorded in the state, so a node that
+// restarts continues to watch them.
 func (f *Follower) Watch(ctx context.Context) {
 	var tests sync.WaitGroup
 	defer tests.Wait()
@@ -88,7 +92,8 @@ func (f *Follower) Watch(ctx context.Context) {
 	}
 }
 
-// trials returns the changes that can still be undone, and keeps the times of the known ones.
+// trials returns the changes that can still be undone. A change that is in known keeps its times
+// for tests.
 func (f *Follower) trials(known map[trialKey]*trial, now time.Time) map[trialKey]*trial {
 	trials := make(map[trialKey]*trial, len(known))
 	err := f.State.View(func(tx *store.ReadTx) error {
@@ -110,7 +115,8 @@ func (f *Follower) trials(known map[trialKey]*trial, now time.Time) map[trialKey
 	return trials
 }
 
-// try undoes a change if it has broken the domain. It reports whether it has settled that.
+// try tests a domain, and undoes the change if it has broken the domain. isSettled is false if the
+// test has to be repeated.
 func (f *Follower) try(ctx context.Context, watched *registry.DSChange) (isSettled bool) {
 	var err error
 	defer f.Panics.Catch(&err, "part", "prober", "domain", watched.Name)
@@ -145,9 +151,9 @@ func (f *Follower) try(ctx context.Context, watched *registry.DSChange) (isSettl
 	})
 }
 
-// brokenSince says how a server fails under the present DS records, if all that answer would work
-// under those from before. Otherwise it returns "", because going back would not help. isComplete is
-// false if this node's own trouble kept it from asking a server.
+// brokenSince returns how a server fails under the present DS records, provided that all servers
+// that answer would work under the DS records in before. Otherwise it returns "", because going
+// back would not help. isComplete is false if a problem of this node kept it from asking a server.
 func (c *child) brokenSince(ctx context.Context, before []registry.DelegationSigner) (why string, isComplete bool) {
 	isComplete = true
 	for _, r := range askEach(ctx, c, func(at server) (*signedZone, error) { return c.signedZone(ctx, at) }) {

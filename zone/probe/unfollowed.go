@@ -17,8 +17,8 @@ import (
 	"cadastre/zone"
 )
 
-// ungranted returns findings that say why the registry has not granted what a domain's zone asks
-// for. There are none unless d is the delegation that the domain has.
+// ungranted returns findings that say why the registry has not made the change that a domain's zone
+// asks for. There are no findings unless d is the domain's present delegation.
 func (p *Prober) ungranted(ctx context.Context, tld *registry.TLD, d *registry.Delegation) (findings []registry.Finding) {
 	var domain *registry.Domain
 	var dsObstacle, removalObstacle, serversObstacle error
@@ -95,7 +95,8 @@ func (w *dsWish) breaksRule(tld *registry.TLD) error {
 	return policy.CheckDelegationSignerCount(tld, len(w.ds))
 }
 
-// notYet is the reason for a wish against which nothing is known before the state machine judges it.
+// notYet returns the reason for a requested change against which nothing is known, and which the
+// state machine has yet to judge.
 func notYet(tld *registry.TLD) error {
 	if slices.Contains(tld.Policy.Approval.NeededFor, registry.NeedDelegation) {
 		return errors.New("the TLD reviews changes of delegations, and where that applies only the registrar can ask for one")

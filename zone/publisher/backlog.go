@@ -9,34 +9,39 @@ import (
 )
 
 const (
-	// maxOrdered bounds the names of a backlog that are put in order at a time, at some 30 bytes each.
+	// maxOrdered bounds the names of a backlog that are sorted at a time. Each takes some 30 bytes.
 	maxOrdered = 2_000_000
 	// A step of a backlog looks at up to backlogRows names, or reads up to backlogDomains domains.
 	backlogRows    = 50_000
 	backlogDomains = 5000
-	// hashSpace counts the values of the first four bytes of a hash.
+	// hashSpace is the number of values that the first four bytes of a hash can have.
 	hashSpace = 1 << 32
 )
 
-// backlog picks the next names of a large backlog, such as an import's, in a zone with NSEC3.
+// backlog picks the next names to publish from a large backlog, such as an import's, in a zone with
+// NSEC3.
 //
-// A name that enters the chain changes the record before it. In the order of their names, nearly each
-// would have that record looked up and signed again; in the order of the chain it is one of the same
-// publication. So a round first publishes the names that opt-out leaves out, by name, in which they
-// are cheapest to read and write, and then the others, for one range of hashes after the other.
+// A name that enters the NSEC3 chain changes the record before it. If names were published in
+// alphabetical order, that record would have to be looked up and signed again for nearly every
+// name. In the order of the chain, the record belongs to the same publication. A round therefore
+// first publishes the names that opt-out leaves out of the chain, in alphabetical order, in which
+// they are cheapest to read and write. Then it publishes the other names, one range of hashes after
+// the other.
 //
-// It holds only hints: a name that it misses, or whose publication is lost, comes in the next round.
-// A step works on a copy, which is kept if the step succeeds.
+// A backlog holds only hints: a name that it misses, or whose publication is lost, comes in the
+// next round. A step works on a copy of the backlog, which is kept if the step succeeds.
 type backlog struct {
 	phase backlogPhase
-	// next is where the walk through the backlog goes on.
+	// next is the name at which the walk through the backlog continues.
 	next registry.DomainName
 	// low and high are the range of hashes that is gathered or published.
 	low, high uint64
-	// ahead counts the names that the walk has seen beyond the range. Those that have come before it
-	// meanwhile wait for the next round: if they counted too, the ranges would shrink without end.
+	// ahead counts the names that the walk has seen with a hash beyond the range. Names that have
+	// arrived meanwhile with a hash before the range wait for the next round. If they counted too,
+	// the ranges would shrink without end.
 	ahead uint64
-	// places has for each name its chainPlace, then its offset in names, where it follows its length.
+	// places has one number for each name: its chainPlace in the upper 32 bits, and its offset in
+	// names in the lower 32 bits. In names, each name is preceded by its length.
 	places []uint64
 	names  []byte
 }
@@ -49,7 +54,7 @@ const (
 	publishRange
 )
 
-// peek returns up to limit names to publish next. There may be none although some wait.
+// peek returns up to limit names to publish next. It may return none although some names wait.
 func (b *backlog) peek(c *computation, limit, maxNames int) (owners []registry.DomainName) {
 	if b.phase == publishLeftOut {
 		owners = b.peekLeftOut(c, limit)
@@ -101,7 +106,8 @@ func (b *backlog) peekLeftOut(c *computation, limit int) (owners []registry.Doma
 	return owners
 }
 
-// gather looks at the next names and, at the end of the backlog, sorts those of the range.
+// gather collects, from the next names of the backlog, those whose hashes lie in the range. At the
+// end of the backlog, it sorts them.
 func (b *backlog) gather(c *computation, maxNames int) {
 	if b.next == "" {
 		if b.low == 0 {
@@ -130,7 +136,8 @@ func (b *backlog) gather(c *computation, maxNames int) {
 		return true
 	})
 	if isEnd {
-		b.phase, b.places = publishRange, slices.Clone(b.places) // the original of this copy shares them
+		// cloned, because the backlog from which this one was copied shares the slice
+		b.phase, b.places = publishRange, slices.Clone(b.places)
 		slices.Sort(b.places)
 	}
 }
@@ -144,8 +151,8 @@ func chainPlace(tld, owner registry.DomainName) uint64 {
 	return uint64(binary.BigEndian.Uint32(zone.NSEC3Hash(owner)))
 }
 
-// pass goes on behind the first of the peeked names that are taken, and begins the next range, or the
-// next round, once a range is published.
+// pass advances past the peeked names, up to the first one that was not taken. Once a range is
+// published, it begins the next range or the next round.
 func (b *backlog) pass(peeked, taken []registry.DomainName) {
 	isTaken := make(map[registry.DomainName]bool, len(taken))
 	for _, owner := range taken {

@@ -13,19 +13,20 @@ import (
 )
 
 const (
-	// DefaultBudget is how many bytes of records a second are signed again in one zone. That is about
-	// 400 signatures, twenty times what ten million names need for their renewals.
+	// DefaultBudget is how many bytes of records per second are signed again in one zone. That is
+	// about 400 signatures, twenty times what ten million names need for their renewals.
 	DefaultBudget = 128 << 10
 	// budgetBurst is for how long an unused budget is saved up.
 	budgetBurst = 10 * time.Second
-	// The budget delays a renewal by at most maxRenewalDelay, and by at most one part in
-	// renewalDelayShare of the time that its signature still has when it is due.
+	// The budget delays a renewal by at most maxRenewalDelay, and by at most 1/renewalDelayShare of
+	// the validity that the signature has left when it is due.
 	maxRenewalDelay   = 6 * time.Hour
 	renewalDelayShare = 16
 )
 
-// budget paces the renewals and sweeps of each zone, so that replicas and secondaries behind slow
-// links keep up. What registrars change never waits for it. The nil budget paces nothing.
+// budget paces the renewals of signatures and the sweeps of each zone, so that replicas and
+// secondaries behind slow links keep up. Changes by registrars never wait for the budget. A nil
+// budget paces nothing.
 type budget struct {
 	bytesPerSecond int64
 	now            func() time.Time
@@ -54,7 +55,8 @@ func (b *budget) spend(tld registry.DomainName, bytes int) {
 	b.paidAt[tld] = from.Add(time.Duration(bytes) * time.Second / time.Duration(b.bytesPerSecond))
 }
 
-// renewUntil returns the time up to which due signatures are renewed now.
+// renewUntil returns the time by which a signature must have fallen due to be renewed now. While
+// the budget is spent, that time lies in the past.
 func (c *computation) renewUntil(b *budget) time.Time {
 	if !b.isSpent(c.tld.Name) {
 		return c.tx.Now()
@@ -62,8 +64,9 @@ func (c *computation) renewUntil(b *budget) time.Time {
 	return c.tx.Now().Add(-min(maxRenewalDelay, policy.SignatureRefresh(c.tld)/renewalDelayShare))
 }
 
-// mayWait reports whether a sweep may take its time: the zone validates meanwhile, because a published
-// key of each algorithm has signed all of it, and no key is distrusted or out of reach.
+// mayWait reports whether a sweep may wait for the budget. It may if the zone validates meanwhile:
+// a published key of each algorithm has signed the whole zone, and no key is distrusted or out of
+// reach.
 func (c *computation) mayWait() bool {
 	current := c.current.SignedAs
 	if !isWhole(current) || c.keys == nil || len(c.keys.Away) > 0 || dnssec.LacksSignatures(current) {
@@ -82,7 +85,8 @@ func (c *computation) mayWait() bool {
 	})
 }
 
-// pacedBytes returns the share of the changes that renewals and sweeps which wait have asked for.
+// pacedBytes returns how many bytes of the changes are charged to the budget. That is the share of
+// the owners that renewals, and sweeps that may wait, have asked for.
 func (c *computation) pacedBytes(changes []dnssec.Change) int {
 	if c.paced == 0 {
 		return 0

@@ -5,14 +5,14 @@ import (
 	"slices"
 )
 
-// gap is a part of the denial chain without rows but for those at its ends, and the row to which a
-// search in it leads.
+// gap is a stretch of the denial chain that has no rows except at its ends. at and row are the key
+// and the row to which a search within the gap leads.
 type gap struct {
 	low, high []byte // high nil: the end of the chain
 	at, row   []byte // nil: there is none
 }
 
-// gaps are parts that do not overlap, by key.
+// gaps is a list of gaps that do not overlap, sorted by key.
 type gaps struct{ sorted []gap }
 
 // find returns the gap that key lies in, ends included, nil if it is in none.
@@ -35,7 +35,7 @@ func (g *gaps) search(key []byte) int {
 	return i
 }
 
-// add takes a gap in, which may be a larger part of one that is there.
+// add inserts a gap. It replaces any known gaps that lie within the new one.
 func (g *gaps) add(next gap) {
 	next.low, next.high = bytes.Clone(next.low), bytes.Clone(next.high)
 	i := g.search(next.low)

@@ -16,8 +16,8 @@ type keyNeed struct {
 	emergency bool
 }
 
-// needed lists the keys that are to be made. Each follows from what the zone has now, so that it
-// does not matter which leader made the others, and when.
+// needed lists the keys that have to be made. Each need follows from the keys that the zone has
+// now, so it does not matter which leader made the other keys, or when.
 func needed(zone *dnssec.RolloverInput) []keyNeed {
 	needs := firstKeys(zone)
 	if len(needs) == 0 {
@@ -29,7 +29,7 @@ func needed(zone *dnssec.RolloverInput) []keyNeed {
 	return needs
 }
 
-// firstKeys lists the roles of the layout without a key that is in use or on its way there.
+// firstKeys lists the roles of the zone's layout that have no key in use or on its way into use.
 func firstKeys(zone *dnssec.RolloverInput) (needs []keyNeed) {
 	algorithm := policy.ZoneAlgorithm(zone.TLD)
 	for i := range zone.Keys {
@@ -50,8 +50,8 @@ func isLive(k *registry.ZoneKey) bool {
 	return k.State == registry.KeyActive || k.State < registry.KeyActive && k.Rolling
 }
 
-// companions lists the keys that are still to be made for a change of algorithm: that takes a
-// successor of every key.
+// companions lists the keys that still have to be made for a change of algorithm, which needs a
+// successor for every active key.
 func companions(keys []registry.ZoneKey) (needs []keyNeed) {
 	for i := range keys {
 		coming := &keys[i]
@@ -69,8 +69,8 @@ func companions(keys []registry.ZoneKey) (needs []keyNeed) {
 	return nil
 }
 
-// agedZSKs lists successors of ZSKs that have served their time. A KSK that waits for the parent
-// does not keep them.
+// agedZSKs lists successors for the ZSKs that have reached the end of their lifetime. A KSK that
+// waits for the parent does not hold them up.
 func agedZSKs(zone *dnssec.RolloverInput) (needs []keyNeed) {
 	days := zone.TLD.Policy.Signing.ZSKLifetimeDays
 	if days == 0 || registry.AwaitConfirmation(zone.Keys) ||

@@ -14,24 +14,29 @@ import (
 )
 
 const (
-	// parentInterval spaces questions to the parent about a zone for which its DS set matters now, or after a failure.
+	// parentInterval is the time between two queries to the parent while its DS set matters for the
+	// zone's next step, or after a failure.
 	parentInterval = 10 * time.Minute
-	// parentRoutine spaces them otherwise: parents lose DS records too.
+	// parentRoutine is the time between two queries to the parent otherwise. They are needed
+	// because parents lose DS records too.
 	parentRoutine = 24 * time.Hour
-	// parentFresh is how long an answer counts for a key to leave on the strength of it.
+	// parentFresh is how recent an answer of the parent must be for a key to be removed on the
+	// strength of it.
 	parentFresh = time.Minute
 )
 
 // parentAnswer is the parent's latest answer about a zone.
 type parentAnswer struct {
-	queriedAt, at time.Time // by this node's clock and by the cluster's, which may be set by hand
-	ids           []string  // of the keys that it points to; "" stands for others
-	known         bool      // it answered
-	pending       bool      // it is served here, and its next publication may say something else
-	serial        uint32    // of its zone, if it is served here
+	// when the parent was asked, by this node's clock and by the cluster's, which may be set by
+	// hand
+	queriedAt, at time.Time
+	ids           []string // the keys that the parent points to; "" stands for unknown keys
+	known         bool     // the parent answered
+	pending       bool     // the parent is served here, and its next publication may say something else
+	serial        uint32   // the serial of the parent's zone, if it is served here
 }
 
-// isOlder reports whether the parent was asked longer ago, by either clock.
+// isOlder reports whether the parent was asked at least span ago, by either clock.
 func (a *parentAnswer) isOlder(span time.Duration, now time.Time) bool {
 	return time.Since(a.queriedAt) >= span || now.Sub(a.at) >= span
 }
@@ -41,7 +46,7 @@ func (k *Keeper) asksParent(zone *dnssec.RolloverInput) bool {
 	return zone.Parent != "" || zone.TLD.Policy.Signing.ParentServer != "" && k.ParentTags != nil
 }
 
-// readParent looks at the DS set in the parent's zone if that is served here too.
+// readParent reads the DS set from the parent's zone, if this registry serves that zone too.
 func (k *Keeper) readParent(tx *store.ReadTx, of *dnssec.RolloverInput) error {
 	if of.Parent == "" {
 		return nil
@@ -64,8 +69,8 @@ func (k *Keeper) confirmed(zone *dnssec.RolloverInput, id string) bool {
 	return answer.known && !answer.isOlder(parentFresh, zone.Now) && slices.Contains(answer.ids, id) && !keepsAlgorithm(zone.Keys, id, answer.ids)
 }
 
-// askParent asks the parent for the DS set when it is time to, has the state note what is news, and
-// reports whether the plan may be another now.
+// askParent asks the parent for the DS set when that is due, and records any changes in the state.
+// news reports whether the plan may have changed.
 func (k *Keeper) askParent(ctx context.Context, zone *dnssec.RolloverInput, plan *dnssec.Plan) (news bool, err error) {
 	if !k.asksParent(zone) || registry.AwaitConfirmation(zone.Keys) {
 		return false, nil
@@ -102,7 +107,8 @@ func (k *Keeper) askParent(ctx context.Context, zone *dnssec.RolloverInput, plan
 	return recorded || plan.Confirm, err
 }
 
-// recordParent has the state note where the parent points to other keys than it says.
+// recordParent records in the state where seen, the keys that the parent points to, differs from
+// what the state says.
 func (k *Keeper) recordParent(ctx context.Context, zone *dnssec.RolloverInput, seen []string) (recorded bool, err error) {
 	isGone := !zone.Guard.DSGoneAt.IsZero()
 	if isGone && len(seen) == 0 && zone.Level >= registry.LevelDSMissing {
@@ -121,7 +127,9 @@ func (k *Keeper) recordParent(ctx context.Context, zone *dnssec.RolloverInput, s
 		case !key.Role.IsEntryPoint() || key.State != registry.KeyReady && key.State != registry.KeyActive:
 			continue
 		case isSeen && key.Emergency && key.IsSuccessor() && slices.Contains(seen, key.Replaces):
-			continue // it would take over at once, while caches have only the old record: an operator says when
+			// the key would take over at once, while caches have only the old DS record, so an
+			// operator says when
+			continue
 		case isSeen && (key.DSSeenAt.IsZero() || isGone && zone.Level >= registry.LevelDSMissing):
 			if keepsAlgorithm(zone.Keys, key.ID, seen) {
 				continue
@@ -141,17 +149,17 @@ func (k *Keeper) recordParent(ctx context.Context, zone *dnssec.RolloverInput, s
 	return recorded, nil
 }
 
-// isMissed reports whether the parent pointed to the key and ought to still: it does not point to
-// its successor instead.
+// isMissed reports whether the parent once pointed to the key and still ought to, because it does
+// not point to the key's successor instead.
 func isMissed(zone *dnssec.RolloverInput, key *registry.ZoneKey, seen []string) bool {
 	return !key.DSSeenAt.IsZero() && !slices.ContainsFunc(zone.Keys, func(k registry.ZoneKey) bool {
 		return k.IsSuccessor() && k.Replaces == key.ID && slices.Contains(seen, k.ID)
 	})
 }
 
-// keepsAlgorithm reports whether the parent still points to a key of another algorithm that the one
-// with the id replaces. While it does, the zone must be signed with that algorithm too (RFC 4035
-// section 2.2).
+// keepsAlgorithm reports whether the key with the id replaces a key of another algorithm to which
+// the parent still points. While the parent does, the zone must be signed with that algorithm too
+// (RFC 4035 section 2.2).
 func keepsAlgorithm(keys []registry.ZoneKey, id string, seen []string) bool {
 	at := slices.IndexFunc(keys, func(k registry.ZoneKey) bool { return k.ID == id })
 	return slices.ContainsFunc(keys, func(old registry.ZoneKey) bool {

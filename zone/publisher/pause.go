@@ -12,9 +12,10 @@ import (
 )
 
 // The state machine decides which names are withheld. The leader marks the beginning and the end of
-// that time with a command each, which operators see.
+// such a pause with one command each, which operators see.
 
-// pauseCommand returns that command if one is due, and otherwise nil.
+// pauseCommand returns the command that begins or ends the zone's pause if one is due, and
+// otherwise nil.
 func pauseCommand(tx *store.ReadTx, tld *registry.TLD) *fsmpb.Command {
 	switch guard, must := tx.ZoneGuard(tld.Name), core.MustPause(tx, tld.Name); {
 	case guard.KeepsContent() || must == guard.WithholdsRemovals:
@@ -32,7 +33,8 @@ func holdCommand(tx *store.ReadTx, tld *registry.TLD, limit string) *fsmpb.Comma
 	return &fsmpb.Command{Body: &fsmpb.Command_ZoneHold{ZoneHold: &fsmpb.ZoneHold{Tld: string(tld.Name), BaseSerial: tx.ZoneState(tld.Name).Serial, Limit: limit}}}
 }
 
-// heldError says that a zone is not published until an operator releases it. With hold, the zone is yet to be held.
+// heldError says that a zone is not published until an operator releases it. If hold is set, the
+// zone is not held yet, and hold is the command that holds it.
 type heldError struct {
 	limit string
 	since time.Time
@@ -47,7 +49,7 @@ func (e *heldError) Error() string {
 	return fmt.Sprintf(`%s: %s; look into it, then "cadastre zone release"`, held, e.limit)
 }
 
-// isHeld says why the zone is not to be published, nil if it is.
+// isHeld returns an error that says why the zone must not be published, or nil if it may be.
 func isHeld(tx *store.ReadTx, tld *registry.TLD) error {
 	if guard := tx.ZoneGuard(tld.Name); guard.KeepsContent() {
 		return &heldError{limit: guard.Limit, since: guard.HeldAt}

@@ -9,22 +9,25 @@ import (
 )
 
 const (
-	// minInterval spaces the publications of a zone, and the searches through all zones, under
-	// load. An idle publisher publishes at once, and so does one with a backlog.
+	// minInterval is the least time, under load, between two publications of a zone and between two
+	// searches through all zones. An idle publisher publishes at once, and so does a publisher with
+	// a backlog.
 	minInterval = 50 * time.Millisecond
 	// recheckInterval is how often dirty names are looked for without a signal.
 	recheckInterval = time.Second
-	// maxProposedSteps bounds the publications that are in the log's hands at once. They have some
-	// 200 kB at most, so they take a tenth of what may wait there and leave the rest to registrars.
+	// maxProposedSteps bounds the publications that are being proposed to the log at once. Each has
+	// some 200 kB at most, so together they take a tenth of what may wait for the log, and leave
+	// the rest to registrars.
 	maxProposedSteps = 32
 )
 
-// schedule publishes all zones side by side. A publication builds on the serial before it, so each
-// zone has one under way at most; it waits for no other zone's. One goroutine computes them all and
-// owns the fields.
+// schedule publishes all zones concurrently. A publication builds on the serial before it, so each
+// zone has at most one publication under way, but no zone waits for another. One goroutine computes
+// all publications and owns the fields.
 type schedule struct {
 	*Publisher
-	// searchAt is when all zones are looked at that are in neither map; searched is when they last were.
+	// searchAt is the time of the next search, which looks at all zones that are neither in
+	// underWay nor in followUps. searched is the time of the last search.
 	searchAt, searched time.Time
 	// underWay holds the zones whose step is being proposed, and when it was begun.
 	underWay map[registry.DomainName]time.Time
@@ -80,7 +83,8 @@ func (s *schedule) next() time.Time {
 	return first
 }
 
-// look begins a step for each zone whose time has come, and reports whether it searched all.
+// look begins a step for each zone whose time has come. isSearch reports whether it searched all
+// zones.
 func (s *schedule) look(ctx context.Context, dirty <-chan struct{}) (isSearch bool) {
 	now := time.Now()
 	if isSearch = !now.Before(s.searchAt); isSearch {
@@ -106,7 +110,7 @@ func (s *schedule) look(ctx context.Context, dirty <-chan struct{}) (isSearch bo
 	return isSearch
 }
 
-// begin has a step proposed without waiting for it.
+// begin proposes a step in the background.
 func (s *schedule) begin(ctx context.Context, next *step, now time.Time) {
 	if next.hold == nil && next.publication == nil {
 		s.followUps[next.tld] = now // a sweep goes on
@@ -124,7 +128,8 @@ func (s *schedule) begin(ctx context.Context, next *step, now time.Time) {
 	})
 }
 
-// land ends a step. Searches have passed its zone by, so it is looked at again.
+// land ends a step whose proposal has returned. Searches have skipped the step's zone meanwhile, so
+// land schedules another look at the zone.
 func (s *schedule) land(ctx context.Context, done *step) {
 	s.warn(ctx, s.conclude(done))
 	if done.publication != nil || done.err == nil { // a hold that failed is left to the next search

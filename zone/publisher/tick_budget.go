@@ -23,23 +23,26 @@ const (
 	registrarsQuietAfter = time.Second
 	// minTickBudget is several times what an entry costs by itself, so that dividing a tick adds little work.
 	minTickBudget = 8 * time.Millisecond
-	// restPerWork leaves the log to others for three times as long as a tick's jobs have run. Hashing and
-	// storing their rows is not measured, and can take as long as the jobs. Most commands then meet no tick.
+	// restPerWork makes the leader leave the log to others for three times as long as a tick's jobs
+	// have run. The time for hashing and storing the jobs' rows is not measured, and can be as long
+	// as the jobs' own. With this rest, most commands meet no tick.
 	restPerWork = 3
 	// maxTickRest keeps one stalled entry from delaying what falls due after it.
 	maxTickRest = tickCheckInterval
 )
 
-// TickMeter measures what a node applies. The zero value is ready for use.
+// TickMeter measures how long a node takes to apply ticks, and when it last applied a registrar's
+// command. The zero value is ready for use.
 type TickMeter struct {
 	began time.Time // of the tick that is being applied; only the state machine's goroutine uses it
-	// worked is the time of applying all ticks so far.
+	// worked is the total time spent applying ticks so far.
 	worked atomic.Int64
 	// lastRegistrar is when a registrar's command was last applied, in Unix nanoseconds.
 	lastRegistrar atomic.Int64
 }
 
-// Watch adds the meter to the machine's hooks; to be called before the machine applies anything.
+// Watch adds the meter to the machine's hooks. It must be called before the machine applies
+// anything.
 func (m *TickMeter) Watch(machine *fsm.Machine) {
 	before := machine.Before
 	after := machine.After
@@ -67,7 +70,8 @@ func (m *TickMeter) hasRegistrars() bool {
 	return time.Since(time.Unix(0, m.lastRegistrar.Load())).Abs() < registrarsQuietAfter // the clock may have been set back
 }
 
-// proposeYielding proposes a tick in as many parts as the one before would have needed.
+// proposeYielding proposes a tick in as many parts as the previous tick would have needed to stay
+// within the budget, and rests after each part. more reports whether work is left.
 func (t *Ticker) proposeYielding(ctx context.Context, tick *fsmpb.Tick) (more bool, err error) {
 	parts := max(1, t.parts)
 	works := make([]time.Duration, parts)
@@ -99,9 +103,9 @@ func (t *Ticker) proposeYielding(ctx context.Context, tick *fsmpb.Tick) (more bo
 	return more, nil
 }
 
-// partsWithin returns how many parts keep a tick within the budget, given what those of the last one
-// took. It goes by the median and at most doubles them, because more parts do not shorten the step of a
-// job that cannot be divided.
+// partsWithin returns how many parts keep a tick within the budget. works has the times that the
+// parts of the last tick took. It goes by their median, and at most doubles the number of parts,
+// because more parts do not shorten the step of a job that cannot be divided.
 func partsWithin(budget time.Duration, works []time.Duration) uint32 {
 	slices.Sort(works)
 	whole := works[(len(works)-1)/2] * time.Duration(len(works))
