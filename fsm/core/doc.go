@@ -34,9 +34,9 @@
 //     TLD do imports delete objects (mirror.go). The importer first checks each object on a view of
 //     the state, which also compares it with what the TLD's policy would have done
 //     (mirror_policy.go). It sends only the objects that differ.
-//   - An e-mail address gives control of names only if its origin is on record. An address that
-//     another registrar set is marked until the house registrar or staff confirm or replace it
-//     (contact_email.go).
+//   - An e-mail address gives control of names only for a contact of the house registrar. An
+//     address that another registrar set gives none, and is marked until the house registrar or
+//     staff confirm or replace it (contact_email.go).
 //   - A secret is deleted when its maker, holder or object changes (secret_life.go,
 //     gate_secrets.go).
 //   - The IDN variants of a name are found through a key that they share, and are never enumerated.

@@ -18,7 +18,7 @@ import (
 // requires. It returns a copy of the TLD without the rules that apply only to registrars.
 func importedForm(tld *registry.TLD, c *fsmpb.DomainImport, create *fsmpb.DomainCreate) *registry.TLD {
 	lenient := lenientForm(tld)
-	// otherwise the offer reports the error
+	// If IDNOf fails, the offer reports the error.
 	if named, err := policy.IDNOf(lenient, registry.DomainName(c.GetName()), "", ""); err == nil {
 		create.IdnTable = named.Table
 	}
@@ -116,7 +116,7 @@ func (r *Context) importAttributesAgain(tld *registry.TLD, domain *registry.Doma
 		case isGiven(have):
 			missing--
 		case !isInOrBelow(have.Name, domain.Name):
-			// servers below the domain may only have been there for other names
+			// Only servers outside the domain count. One below it may have been there for other names.
 			others++
 		case r.Has(registry.LevelWholeCorrections) &&
 			!slices.ContainsFunc(c.GetHosts(), func(h *fsmpb.ImportedHost) bool { return h.GetName() == string(have.Name) }):

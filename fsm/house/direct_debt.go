@@ -118,13 +118,13 @@ func DebtWithout(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.Le
 //     another request. The debt is 12.10, and the customer keeps a credit of 12.10.
 func leftOf(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
 	account := store.CreditAccount(p.CustomerNumber)
-	credited := payment.Amount
+	credited := payment.Amount // the payment less the debts that it has paid
 	for _, row := range debtsPaidBy(tx, p, payment) {
 		credited = credited.Minus(row.Amount)
 	}
-	unsold := credited      // the payment less the sales since
-	untouched := credited   // the payment less all that has left the account since
-	withRequest := credited // the payment and all that its own request has brought or spent since
+	unsold := credited      // the credited amount less the sales since
+	untouched := credited   // the credited amount less all that has left the account since
+	withRequest := credited // the credited amount and all that the request has brought or spent since
 	for _, row := range creditRowsAfter(tx, p, payment) {
 		change := changeOf(account, row)
 		if row.Kind == store.LedgerCustomerSale {

@@ -79,7 +79,8 @@ func contactErase(ctx *core.Context, site SiteRequests, c *fsmpb.ContactErase) (
 			site.EraseOfContact(ctx, planned.ROID, erase)
 		}
 	}
-	// Otherwise the contact now stands for somebody else.
+	// If a former holder is erased, or the latest version is left, the contact now stands for
+	// somebody else. Its spared versions are then not recorded.
 	if len(spared) > 0 && !c.GetFormer() && !plan[0].leavesLatest {
 		ctx.Tx().PutSparedVersions(plan[0].ROID, spared)
 	}

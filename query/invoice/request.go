@@ -119,7 +119,7 @@ func Write(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writer) (err 
 }
 
 func writeFiles(ctx context.Context, tx *store.ReadTx, r *Request, out *json.Encoder) error {
-	// or the caller would silently get only some of the month's documents
+	// During a closing, the caller would silently get only some of the month's documents.
 	if c := tx.Books().Closing; c != nil && c.Month == r.Month {
 		return errNotClosed(r.Month)
 	}
