@@ -19,11 +19,11 @@ type mistake struct {
 	// noticedOn is when the bookkeeper sees it, unless the payer or the bank tells her sooner.
 	noticedOn   time.Time
 	isTakenBack bool
-	// documentsBefore is how many invoices and credit notes the registry had issued before the mistake.
-	documentsBefore int
+	// lastDocument is the number of the last invoice or credit note before the mistake.
+	lastDocument string
 	// paidByCredit is the part of the request's earlier sales that the holder's credit had paid.
 	paidByCredit amount
-	// settled is how much the holder owed before the mistake, and no longer owed after it.
+	// settled is how much of the holder's other debts the money has paid, directly or by a credit note for what it bought.
 	settled amount
 }
 
@@ -58,7 +58,7 @@ func (s *story) assignWrongly() {
 func (s *story) assignMistake(m *mistake, text string) {
 	s.advance(time.Second) // a tick spends what has just been booked
 	before := s.customer(m.holder)
-	m.documentsBefore = len(list[document](s.node, "/invoices", ""))
+	m.lastDocument = fmt.Sprintf("INV-%06d", len(list[document](s.node, "/invoices", "")))
 	s.decideOnPayment(m.payment, "assign", object{"registrar": text})
 	m.request = m.payment.bookedTo
 	s.learn(s.request(m.request))
@@ -71,9 +71,8 @@ func (s *story) assignMistake(m *mistake, text string) {
 
 // documentsOf returns the invoices and credit notes of a mistake's request, from before the mistake and since.
 func (s *story) documentsOf(m *mistake) (earlier, later []document) {
-	last := fmt.Sprintf("INV-%06d", m.documentsBefore)
 	for _, d := range s.request(m.request).Invoices {
-		if d.Number <= last {
+		if d.Number <= m.lastDocument {
 			earlier = append(earlier, d)
 		} else {
 			later = append(later, d)

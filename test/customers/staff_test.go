@@ -140,10 +140,17 @@ func (s *story) issueCreditNote() {
 	if s.chance(40) {
 		body["amount"] = s.currency.format(d.Net / 3)
 	}
+	buyer := s.ownerOf(d.Request)
+	before := s.customer(buyer)
 	if !s.call("POST /registrars/house/bookings", body).isOK() { // it has one already
 		return
 	}
-	s.note("credit notes", s.ownerOf(d.Request), d.Number)
+	for _, m := range buyer.mistakes {
+		if d.Number > m.lastDocument {
+			m.settled += before.owes() - s.customer(buyer).owes()
+		}
+	}
+	s.note("credit notes", buyer, d.Number)
 	s.advance(time.Second)
 	if r := s.request(d.Request); r.Balance > 0 {
 		s.repay(r)
