@@ -23,8 +23,12 @@ const (
 	// LevelYearsOwed asks for as many years as take a name into the future.
 	LevelYearsOwed uint32 = 10
 	// LevelMistakenDebt keeps the debt from an assignment that was taken back apart from the money for
-	// other names.
+	// other names. A payment that staff reverse without a booking day is taken back in the same way.
 	LevelMistakenDebt uint32 = 10
+	// LevelInstalments counts a request as paid once its own payments add up to its price.
+	LevelInstalments uint32 = 10
+	// LevelNoPartOrders refuses to assign money to a name if that would order a year which it does not pay.
+	LevelNoPartOrders uint32 = 10
 	// LevelStatementAccount keeps each bank statement with its account.
 	LevelStatementAccount uint32 = 10
 )

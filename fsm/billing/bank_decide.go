@@ -89,7 +89,7 @@ func dismiss(ctx *core.Context, p *store.BankPayment) error {
 
 // assign books what is left of a payment to one payer.
 func assign(ctx *core.Context, customers Customers, p *store.BankPayment, c *fsmpb.BillingDecide) error {
-	to, err := partFor(ctx, customers, p, c.GetRegistrar())
+	to, err := partFor(ctx, customers, p, c.GetRegistrar(), p.Rest())
 	if err != nil {
 		return err
 	}
@@ -107,7 +107,8 @@ func assign(ctx *core.Context, customers Customers, p *store.BankPayment, c *fsm
 }
 
 // partFor finds the payer whom staff mean by the id of a registrar, the reference of a request, or a domain name.
-func partFor(ctx *core.Context, customers Customers, p *store.BankPayment, text string) (part, error) {
+// The amount is what that payer is to get.
+func partFor(ctx *core.Context, customers Customers, p *store.BankPayment, text string, amount money.Amount) (part, error) {
 	id := registry.RegistrarID(text)
 	if registrar, found := ctx.Tx().Registrar(id); found {
 		return part{payer: id}, requireNotForCustomer(ctx, p, registrar)
@@ -120,7 +121,7 @@ func partFor(ctx *core.Context, customers Customers, p *store.BankPayment, text 
 		return part{}, core.Refuse(registry.CodeParameterPolicy, "name", string(name),
 			"money that went out pays for no name; assign it to the reference of the customer's request")
 	}
-	reference, err := customers.RequestFor(ctx, name)
+	reference, err := customers.RequestFor(ctx, name, amount)
 	return part{payer: registry.RegistrarID(reference), name: name}, err
 }
 

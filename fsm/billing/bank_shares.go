@@ -151,7 +151,7 @@ func divide(ctx *core.Context, customers Customers, p *store.BankPayment, c *fsm
 		if err := ctx.Unit(p.Currency).Check("amount", share.GetAmountMinor()); err != nil {
 			return err
 		}
-		to, err := partFor(ctx, customers, p, share.GetPayer())
+		to, err := partFor(ctx, customers, p, share.GetPayer(), money.Of(share.GetAmountMinor()))
 		if err != nil {
 			return err
 		}

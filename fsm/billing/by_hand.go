@@ -116,7 +116,8 @@ func hasPaidSince(tx *store.ReadTx, from payer, day time.Time) (has bool) {
 }
 
 // reversePayment books the row that undoes a payment, unless a statement has already brought its return.
-// If staff give no day, the reversal counts on the day of the payment.
+// Staff give a day if the bank has returned the payment. Without a day, the booking was their own mistake,
+// and the reversal counts on the day of the payment.
 //
 // For example, 7.77 are booked on 30 January and reversed on 2 February, while January is still open.
 // Both rows count in January.
@@ -140,6 +141,7 @@ func reversePayment(ctx *core.Context, from payer, row, undone *store.LedgerRow,
 		return err
 	}
 	datePayment(ctx, row, cmp.Or(day, undone.BookedOn, calendar.Day(undone.At)))
+	from.quoted.IsMistake = day.IsZero()
 	row.Number = postPayment(ctx, from, *row, false)
 	putHandPayment(ctx, from, h, row.Number)
 	return nil

@@ -16,8 +16,8 @@ type Customers interface {
 	// isUndoing is set if the payment undoes another payment.
 	CountPayment(ctx *core.Context, row *store.LedgerRow, quoted Quoted, isUndoing bool)
 	// RequestFor returns the reference of the request that money for a name goes to: the name's open
-	// request, or a request with a debt for the name, or else a new request.
-	RequestFor(ctx *core.Context, name registry.DomainName) (string, error)
+	// request, or a request with a debt for the name, or else a new request, which the amount must cover.
+	RequestFor(ctx *core.Context, name registry.DomainName, amount money.Amount) (string, error)
 	// Credit completes and issues the credit note for a customer's invoice, and the row that books it.
 	Credit(ctx *core.Context, books *store.Books, invoice, note *store.Invoice, row *store.LedgerRow) error
 	// Recover enters a customer's document again that a restore has lost.
@@ -30,7 +30,7 @@ type Quoted struct {
 	References []string
 	// Name is set if staff have assigned the payment to one domain name.
 	Name registry.DomainName
-	// IsMistake is set if the row takes back an assignment, so that it says nothing about the customer.
+	// IsMistake is set if the row takes back a wrong booking of staff, so that it says nothing about the customer.
 	IsMistake bool
 }
 

@@ -80,7 +80,7 @@ func updateShown(tx *store.ReadTx, p *registry.PaymentRequest) {
 	p.ShowsDebt = p.ShowsAccount && balance.IsNegative() && !p.Has(registry.ItemOpen)
 }
 
-// addRefund sets money aside to be paid back. The caller writes the request.
+// addRefund sets money aside to be paid back, unless it cancels a debt of the same request. The caller writes the request.
 func addRefund(ctx *core.Context, p *registry.PaymentRequest, amount money.Amount) {
 	if p.CustomerNumber == 0 {
 		p.AddCreditNote(amount.Minor())
@@ -90,7 +90,6 @@ func addRefund(ctx *core.Context, p *registry.PaymentRequest, amount money.Amoun
 		ownDebt := money.Min(money.Of(p.DebtMinor), amount).AtLeastZero()
 		addDebt(ctx, p, store.LedgerCustomerMove, ownDebt.Neg())
 		book(ctx, p, store.LedgerCustomerMove, store.CustomerMoney{Refund: ownDebt.Neg()})
-		cancelDebts(ctx, p)
 	}
 }
 
@@ -130,7 +129,8 @@ func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted bi
 // markWanted marks the names that a payment is for, and returns the amount that was asked for these names.
 // They are the names of the paid request, and of the other requests of its account that the payment quotes.
 // If staff have assigned the payment to one name, and it is less than the request asked for or the request
-// has a debt for that name, then only that name is marked.
+// has a debt for that name, then only that name is marked. The names count as paid if the payment has what was
+// asked, or completes their price together with the request's earlier payments.
 func markWanted(
 	ctx *core.Context, paid *registry.PaymentRequest, quoted billing.Quoted, payment *store.LedgerRow,
 ) (asked money.Amount) {
@@ -165,10 +165,15 @@ func markWanted(
 		eachPresentItem(ctx, old, collect)
 	}
 
+	var price money.Amount
 	for _, p := range requests {
+		price = price.Plus(prices[p.Reference])
 		asked = asked.Plus(money.Min(money.Of(p.AskedMinor), prices[p.Reference]))
 	}
 	isInFull := !amount.Less(asked)
+	if !isInFull && !isForOneName && ctx.Has(registry.LevelInstalments) {
+		isInFull = !amount.Plus(unusedPayments(ctx.Read(), paid)).Less(price)
+	}
 	for _, item := range wanted {
 		if ctx.Has(registry.LevelBankDay) {
 			notePaidOn(item, bankDayOf(ctx.Read(), payment), isInFull)
@@ -184,6 +189,21 @@ func markWanted(
 		ctx.Tx().PutPaymentRequest(p)
 	}
 	return asked
+}
+
+// paidTo returns the sum of a request's payments, less its repayments and reversals.
+func paidTo(tx *store.ReadTx, p *registry.PaymentRequest) (sum money.Amount) {
+	for _, row := range tx.RequestPayments(p.Reference) {
+		sum = sum.Plus(billing.PaidIn(row))
+	}
+	return sum
+}
+
+// unusedPayments returns by how much a request's payments exceed what they have bought. It is negative if the
+// customer's credit has paid for some of the request's names.
+func unusedPayments(tx *store.ReadTx, p *registry.PaymentRequest) money.Amount {
+	paidFor := money.Of(p.SumMinor(registry.ItemDone)).Minus(money.Of(p.DebtMinor))
+	return paidTo(tx, p).Minus(paidFor)
 }
 
 // eachPresentItem calls fn for each name of a request that its customer still holds, together with the request

@@ -38,10 +38,18 @@ func repriceTimely(tx *store.ReadTx, s *spending) (repriced []*line) {
 		return nil
 	}
 	credit := tx.MoneyOf(s.lines[0].request).Credit
-	restores := slices.DeleteFunc(slices.Clone(s.lines), func(l *line) bool {
-		return l.Operation != registry.OperationRestore
-	})
-	slices.SortStableFunc(restores, func(a, b *line) int { return cmp.Compare(claimOf(tx, b), claimOf(tx, a)) })
+	if !credit.IsPositive() {
+		return nil
+	}
+	var restores []*line
+	claims := map[*line]registry.Want{}
+	for _, l := range s.lines {
+		if l.Operation == registry.OperationRestore {
+			restores = append(restores, l)
+			claims[l] = claimOf(tx, l)
+		}
+	}
+	slices.SortStableFunc(restores, func(a, b *line) int { return cmp.Compare(claims[b], claims[a]) })
 	for _, l := range restores {
 		free := credit.Minus(s.keptForOthers(l))
 		if !free.IsPositive() {
@@ -78,15 +86,32 @@ func repriceTimely(tx *store.ReadTx, s *spending) (repriced []*line) {
 }
 
 // claimOf ranks the restores that compete for timely money, and the highest rank is served first. A restore
-// that a payment has only quoted ranks above a restore that is paid in full, with its fee.
+// that a payment has only quoted ranks above a restore that is paid in full, with its fee. So does a restore
+// whose missed renewal a payment had quoted.
 //
 // For example, the bank had 12.10 for two.example on 20 January, and the full price of the restore of
 // one.example on 20 February. Staff book both at once. The timely 12.10 go to two.example, and both names return.
 func claimOf(tx *store.ReadTx, l *line) registry.Want {
-	if l.Want == registry.WantQuoted && tx.FeatureLevel() >= registry.LevelPaidNameReturns {
+	if tx.FeatureLevel() < registry.LevelPaidNameReturns || l.Want == registry.WantPaid {
+		return l.Want
+	}
+	isQuoted := func(item *registry.PaymentItem) bool { return item.Want >= registry.WantQuoted }
+	if isQuoted(l.PaymentItem) || slices.ContainsFunc(missedRenewals(tx, l), isQuoted) {
 		return registry.WantPaid + 1
 	}
 	return l.Want
+}
+
+// missedRenewals returns the items by which the customer was offered the renewal that a restore replaces.
+func missedRenewals(tx *store.ReadTx, restore *line) (items []*registry.PaymentItem) {
+	for _, p := range tx.PaymentRequests(store.PastRequestsFor(restore.ROID), maxPastRequests) {
+		item := itemFor(p, restore.Name)
+		isSameTerm := item.Operation == registry.OperationRenew && item.ExpiresAt.Equal(restore.ExpiresAt)
+		if isSameTerm && shareAccount(p, restore.request) {
+			items = append(items, item)
+		}
+	}
+	return items
 }
 
 // keptForOthers returns the credit that the restore l must leave alone. That is the price of the other names
@@ -127,20 +152,14 @@ func hasTakenTimelyMoney(tx *store.ReadTx, item *registry.PaymentItem, day time.
 func askedForRenewal(tx *store.ReadTx, restore *line) (price money.Amount, years uint32) {
 	price = restore.price().Minus(money.Of(restore.FeeMinor))
 	years = restore.Years
-	wasAsked := false
-	for _, p := range tx.PaymentRequests(store.PastRequestsFor(restore.ROID), maxPastRequests) {
-		item := itemFor(p, restore.Name)
-		isSameTerm := item.Operation == registry.OperationRenew && item.ExpiresAt.Equal(restore.ExpiresAt)
-		if !isSameTerm || !shareAccount(p, restore.request) {
-			continue
-		}
+	unit := registry.UnitOf(restore.request.Currency)
+	for n, item := range missedRenewals(tx, restore) {
 		askedYears := min(restore.Years, item.Years)
-		asked := money.Of(registry.UnitOf(p.Currency).Share(item.GrossMinor, int64(askedYears), int64(item.Years)))
-		if !wasAsked || asked.Less(price) {
+		asked := money.Of(unit.Share(item.GrossMinor, int64(askedYears), int64(item.Years)))
+		if n == 0 || asked.Less(price) {
 			price = asked
 			years = askedYears
 		}
-		wasAsked = true
 	}
 	return price, years
 }

@@ -122,7 +122,7 @@ func TestCustomerOwesAReturnedPayment(t *testing.T) {
 	s, request := expiredShop(t, "one")
 	row := s.Do("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 1210`, request).GetLedgerRow()
 	s.settle()
-	logtest.Check(t, s.staff("billing_book", `"registrar": %q, "kind": "reversal", "undoes": %d, "text": "Returned"`, request, row))
+	s.reverses(request, row)
 	s.wantRequest(s.open()[0], "unpaid due 12.10 left -12.10, 10.00+2.10")
 	s.goTo("2027-02-01")
 	s.pays(1210, request)

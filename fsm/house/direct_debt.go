@@ -21,52 +21,103 @@ func addDebt(ctx *core.Context, p *registry.PaymentRequest, kind store.LedgerKin
 	post(ctx, p, kind, store.DebtAccount, amount.Neg())
 }
 
+// Debt is what taking back a payment leaves on one request.
+type Debt struct {
+	Request string
+	// Amount is what the request has spent of the payment. Credited is the part of Amount that the request's
+	// credit notes have given back since, and that staff have not yet paid out.
+	Amount, Credited money.Amount
+}
+
 // takeBackAssignment removes from a customer's credit what is left of a wrongly assigned payment, and makes the
 // rest of the payment a debt. The reversal is about to be posted. The caller writes the request.
 func takeBackAssignment(ctx *core.Context, p *registry.PaymentRequest, reversal *store.LedgerRow) {
 	tx := ctx.Read()
 	payment, _ := tx.LedgerRow(reversal.Undoes) // every assigned share has a row
-	left := leftOf(tx, p, payment)
-	shareOutDebt(ctx, p, payment, payment.Amount.Minus(left))
+	left := payment.Amount
+	var credited money.Amount
+	for _, debt := range DebtsWithout(tx, p, payment) {
+		debtor := p
+		if debt.Request != p.Reference {
+			debtor, _ = tx.PaymentRequest(debt.Request) // DebtsWithout has found it
+		}
+		addDebt(ctx, debtor, store.LedgerCustomerPayment, debt.Amount)
+		addDebt(ctx, debtor, store.LedgerCustomerMove, debt.Credited.Neg())
+		checkSoon(ctx, debtor)
+		left = left.Minus(debt.Amount)
+		credited = credited.Plus(debt.Credited)
+	}
+	post(ctx, p, store.LedgerCustomerMove, store.RefundAccount, credited.Neg())
 	book(ctx, p, store.LedgerCustomerPayment, store.CustomerMoney{Credit: left.Neg()})
-	cancelDebts(ctx, p)
 	if !paidBeside(tx, p, payment).IsPositive() {
 		forgetQuotes(p)
 	}
 }
 
-// shareOutDebt divides a debt among the requests that have spent a payment. The request p takes its part first,
-// and also takes whatever the other requests leave. The caller writes p.
+// DebtsWithout returns the debts that taking back a payment to p makes. It divides the spent part of the payment
+// among the requests that have spent it. The request p takes its part first, and also takes whatever the other
+// requests leave.
 //
 // For example, a customer has paid 6.00 of 12.10 for keep.example. Staff wrongly assign 30.00 to the request for
 // drop.example, and both names are renewed. When staff take the 30.00 back, the request for drop.example owes
 // 12.10, and the request for keep.example owes 6.10.
-func shareOutDebt(ctx *core.Context, p *registry.PaymentRequest, payment *store.LedgerRow, debt money.Amount) {
-	account := store.CreditAccount(p.CustomerNumber)
-	spent := map[string]money.Amount{}
-	var buyers []string
-	for _, row := range debtsPaidBy(ctx.Read(), p, payment) {
-		spent[row.Request] = row.Amount
-		buyers = append(buyers, row.Request)
-	}
-	for _, row := range slices.Backward(creditRowsAfter(ctx.Read(), p, payment)) {
-		spent[row.Request] = spent[row.Request].Minus(changeOf(account, row))
-		if row.Kind == store.LedgerCustomerSale && !slices.Contains(buyers, row.Request) {
-			buyers = append(buyers, row.Request)
-		}
-	}
-	own := money.Min(debt, spent[p.Reference].AtLeastZero())
-	rest := debt.Minus(own)
+func DebtsWithout(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) []Debt {
+	buyers, spent := spendingSince(tx, p, payment)
+	rest := payment.Amount.Minus(leftOf(tx, p, payment))
+	var debts []Debt
 	for _, reference := range buyers {
-		other, found := ctx.Tx().PaymentRequest(reference)
-		part := money.Min(rest, spent[reference])
-		if found && reference != p.Reference && part.IsPositive() {
-			addDebt(ctx, other, store.LedgerCustomerPayment, part)
-			checkSoon(ctx, other)
-			rest = rest.Minus(part)
+		part := money.Min(rest, spent[reference]).AtLeastZero()
+		debts = append(debts, Debt{Request: reference, Amount: part})
+		rest = rest.Minus(part)
+	}
+	debts[0].Amount = debts[0].Amount.Plus(rest)
+
+	refund := tx.MoneyOf(p).Refund
+	for n := range debts {
+		debt := &debts[n]
+		debt.Credited = money.Min(debt.Amount, money.Min(refund, creditedSince(tx, p, debt.Request, payment)))
+		refund = refund.Minus(debt.Credited)
+	}
+	return slices.DeleteFunc(debts, func(debt Debt) bool { return debt.Amount.IsZero() })
+}
+
+// spendingSince returns the reference of p, followed by the references of the other requests that can have spent a
+// payment to p. spent has what each request has taken from the account since the payment, less what it has brought.
+func spendingSince(
+	tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow,
+) (buyers []string, spent map[string]money.Amount) {
+	buyers = []string{p.Reference}
+	addBuyer := func(reference string) {
+		_, found := tx.PaymentRequest(reference)
+		if found && !slices.Contains(buyers, reference) {
+			buyers = append(buyers, reference)
 		}
 	}
-	addDebt(ctx, p, store.LedgerCustomerPayment, own.Plus(rest))
+	spent = map[string]money.Amount{}
+	for _, row := range debtsPaidBy(tx, p, payment) {
+		spent[row.Request] = row.Amount
+		addBuyer(row.Request)
+	}
+	account := store.CreditAccount(p.CustomerNumber)
+	for _, row := range slices.Backward(creditRowsAfter(tx, p, payment)) {
+		spent[row.Request] = spent[row.Request].Minus(changeOf(account, row))
+		if row.Kind == store.LedgerCustomerSale {
+			addBuyer(row.Request)
+		}
+	}
+	return buyers, spent
+}
+
+// creditedSince returns what the credit notes of one request have set aside for p's customer since a payment, less
+// what has been paid out or set off under that request.
+func creditedSince(tx *store.ReadTx, p *registry.PaymentRequest, reference string, payment *store.LedgerRow) (sum money.Amount) {
+	account := store.RefundAccount(p.CustomerNumber)
+	for _, row := range tx.AccountRowsSince(account, payment.At) {
+		if row.Number > payment.Number && row.Request == reference {
+			sum = sum.Plus(changeOf(account, row))
+		}
+	}
+	return sum.AtLeastZero()
 }
 
 // debtsPaidBy returns the rows by which a payment to p has paid debts, one for each request. CountPayment posts the
@@ -97,11 +148,6 @@ func changeOf(account store.Account, row *store.LedgerRow) money.Amount {
 		return row.Amount.Neg()
 	}
 	return row.Amount
-}
-
-// DebtWithout returns the debt that would remain if a payment to a request were taken back. It is no part of Apply.
-func DebtWithout(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
-	return payment.Amount.Minus(leftOf(tx, p, payment)).Minus(tx.MoneyOf(p).Refund).AtLeastZero()
 }
 
 // leftOf returns how much of a wrongly assigned payment can be taken out of the customer's credit again. That is
@@ -144,9 +190,7 @@ func leftOf(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerR
 	}
 
 	// The customer's own payment may have come before the wrong payment, so all payments to the request count.
-	paidFor := money.Of(p.SumMinor(registry.ItemDone)).Minus(money.Of(p.DebtMinor))
-	overpaid := paidBeside(tx, p, payment).Plus(payment.Amount).Minus(paidFor)
-	withRequest = money.Max(withRequest, overpaid.Plus(quotedWithOthers(tx, p)))
+	withRequest = money.Max(withRequest, unusedPayments(tx, p).Plus(quotedWithOthers(tx, p)))
 
 	free := credit.Minus(paidTowardsOpenNames(tx, p, payment))
 	leftUnspent := money.Min(untouched, credit)
@@ -191,11 +235,7 @@ func paidTowardsOpenNames(tx *store.ReadTx, p *registry.PaymentRequest, payment 
 
 // paidBeside returns the sum of a request's payments without the given payment.
 func paidBeside(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
-	sum := payment.Amount.Neg()
-	for _, row := range tx.RequestPayments(p.Reference) {
-		sum = sum.Plus(billing.PaidIn(row))
-	}
-	return sum
+	return paidTo(tx, p).Minus(payment.Amount)
 }
 
 // forgetQuotes makes the open names of a request as wanted as they were before any payment.
@@ -227,26 +267,6 @@ func payDebts(ctx *core.Context, paid *registry.PaymentRequest, quoted billing.Q
 		}
 	}
 	return used
-}
-
-// cancelDebts settles a customer's debts with the money that is to be paid back, starting with the debt of p.
-// The caller writes p.
-func cancelDebts(ctx *core.Context, p *registry.PaymentRequest) {
-	cancel := func(debtor *registry.PaymentRequest) (hasCancelled bool) {
-		part := money.Min(money.Of(debtor.DebtMinor), ctx.Tx().MoneyOf(p).Refund)
-		if !part.IsPositive() {
-			return false
-		}
-		addDebt(ctx, debtor, store.LedgerCustomerMove, part.Neg())
-		book(ctx, p, store.LedgerCustomerMove, store.CustomerMoney{Refund: part.Neg()})
-		return true
-	}
-	cancel(p)
-	for _, other := range ctx.Tx().PaymentRequestsIf(store.OwnDebtsOf(p.CustomerNumber), maxOpenRequests, inCurrencyOf(p)) {
-		if other.Reference != p.Reference && cancel(other) {
-			checkSoon(ctx, other)
-		}
-	}
 }
 
 // requestOwedFor returns the request that has sold a name to its holder and has turned out to be unpaid, or nil.

@@ -1,6 +1,8 @@
 package house_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"cadastre/registry"
@@ -84,6 +86,74 @@ func TestMistakeThatPaidADebtLeavesTheCustomersOwnCredit(t *testing.T) {
 	s.assignsAndTakesBack("drop.example", func() { s.wantRequest(drop, "done due 0.00 left 12.10, 10.00+2.10") })
 	s.wantMoney(keep, "12.10 0.00")
 	s.wantRequest(drop, "unpaid due 12.10 left 0.00, 10.00+2.10")
+}
+
+func TestReversedMistakeTakesNoPaymentForAnotherName(t *testing.T) {
+	s, drop, keep := mistakenShop(t, 500)
+	row := s.paidOn("2026-12-01", 1210, drop)
+	logtest.Check(t, s.staff("billing_book", `"registrar": "house", "kind": "reversal", "undoes": %d, "text": "Wrong"`, row))
+	s.wantRequest(keep, "unpaid due 12.10 left 0.00")
+	s.paidOn("2026-11-01", 1210, keep)
+	s.wantRequest(keep, renewalIsDone)
+	s.wantRequest(drop, renewalIsOwed)
+}
+
+func TestMistakeTakesNoRefundForAnotherName(t *testing.T) {
+	for _, isCreditedFirst := range []bool{true, false} {
+		s, drop, keep := mistakenShop(t, 1210)
+		s.pays(1210, keep)
+		if isCreditedFirst {
+			s.creditsInvoiceOf(keep)
+		}
+		s.assignsAndTakesBack(drop, func() {})
+		if !isCreditedFirst {
+			s.creditsInvoiceOf(keep)
+		}
+		s.wantMoney(keep, "0.00 12.10")
+	}
+}
+
+func TestRepeatedMistakeHasItsCreditNoteToo(t *testing.T) {
+	s, drop, _ := mistakenShop(t, 1210)
+	s.assignsAndTakesBack(drop, func() {})
+	s.goTo("2026-12-12")
+	logtest.Check(t, s.decides(`"registrar": %q`, drop))
+	payment := s.firstPayment()
+	s.wantIn(strings.Join(payment.DebtsWithout(""), "\n"), "cancels 12.10 EUR of the debt: cadastre billing credit "+drop)
+}
+
+func TestInstalmentsBuyTheirNameBesideAMistake(t *testing.T) {
+	s, drop, keep := mistakenShop(t, 1000)
+	logtest.Check(t, s.decides(`"registrar": %q`, drop))
+	s.pays(600, keep)
+	s.pays(610, keep)
+	s.wantName("keep", "2028")
+	s.wantRequest(drop, "unpaid due 2.10 left 0.00")
+}
+
+func TestAssignmentOrdersNoYearThatItDoesNotPay(t *testing.T) {
+	s := newShop(t, "far")
+	s.imports(arrived("2026-01-10", 1000))
+	s.wantIn(fmt.Sprint(s.decides(`"registrar": "far.example"`)), "first run: cadastre billing request far.example")
+	if order := s.requestFor("far"); order != "" {
+		t.Errorf("%s asks for a year", order)
+	}
+	order := s.asks("far")
+	logtest.Check(t, s.decides(`"registrar": "far.example"`))
+	s.wantRequest(order, "unpaid due 2.10 left 10.00")
+}
+
+func TestWrongReturnCostsNoNameThatWasPaidInTime(t *testing.T) {
+	for _, label := range []string{"drop", "keep"} {
+		s, drop, keep := mistakenShop(t, -1210)
+		logtest.Check(t, s.decides(`"registrar": %q`, drop))
+		s.pays(1210, s.requestFor(label))
+		s.goTo("2027-01-10", "2027-01-30", "2027-02-10")
+		s.wantName(label, "deleted")
+		logtest.Check(t, s.decides(`"take_back": true`))
+		s.wantName(label, "2028")
+		s.wantMoney(keep, "0.00 0.00")
+	}
 }
 
 func TestMistakeLeavesNoDebtIfSheHasPaidToo(t *testing.T) {

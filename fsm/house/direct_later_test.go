@@ -21,8 +21,10 @@ func (s shop) paidOn(day string, minor int64, reference string) uint64 {
 	return s.Do("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": %d, "booked_on": %q`, reference, minor, day).GetLedgerRow()
 }
 
+// reverses books that the bank has returned a payment today.
 func (s shop) reverses(reference string, row uint64) {
-	logtest.Check(s.T, s.staff("billing_book", `"registrar": %q, "kind": "reversal", "undoes": %d, "text": "Wrong"`, reference, row))
+	const reversal = `"registrar": %q, "kind": "reversal", "undoes": %d, "text": "Returned", "booked_on": %q`
+	logtest.Check(s.T, s.staff("billing_book", reversal, reference, row, s.Now.Format("2006-01-02")))
 }
 
 func TestCustomerNewCreditPaysHerDebtFirst(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -205,8 +206,9 @@ func RequestPaidByName(tx *store.ReadTx, d *registry.Domain) *registry.PaymentRe
 }
 
 // RequestFor implements billing.Customers. It returns the reference of the request that gets money which staff
-// assign to a name. For a registered name without such a request, it orders a renewal.
-func (Customers) RequestFor(ctx *core.Context, name registry.DomainName) (string, error) {
+// assign to a name. For a registered name without such a request, it orders a renewal. The amount has to pay that
+// order in full: the customer has not placed it, so it must not draw on their other money.
+func (Customers) RequestFor(ctx *core.Context, name registry.DomainName, amount money.Amount) (string, error) {
 	d, isRegistered := ctx.Tx().Domain(name)
 	if !isRegistered {
 		if offers := ctx.Tx().PaymentRequests(store.RequestsForNew(name), 2); len(offers) == 1 {
@@ -217,6 +219,14 @@ func (Customers) RequestFor(ctx *core.Context, name registry.DomainName) (string
 	}
 	if p := RequestPaidByName(ctx.Read(), d); p != nil {
 		return p.Reference, nil
+	}
+	item, err := RenewalItem(ctx.Read(), d, 0)
+	price := money.Of(item.GrossMinor)
+	if err == nil && amount.Less(price) && ctx.Has(registry.LevelNoPartOrders) {
+		return "", core.Refuse(registry.CodeParameterPolicy, "name", string(name),
+			"nobody has asked to renew the name, and this is less than its price of %s; "+
+				"if the customer wants the renewal, first run: cadastre billing request %s",
+			price.FormatWithCurrency(currencyOf(ctx, d)), name)
 	}
 	result, err := requestRenewal(ctx, &fsmpb.BillingRequest{Names: []string{string(name)}}, "")
 	return result.GetPaymentRequest(), err

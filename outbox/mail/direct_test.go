@@ -104,7 +104,8 @@ func TestDirectCustomerIsAskedForAReturnedPayment(t *testing.T) {
 	reference := regexp.MustCompile(`RF\d+`).FindString(w.mails(340*day, 1)[0].Body)
 	row := w.must(`operator "billing_book": {"registrar": %q, "kind": "payment", "amount_minor": 1210}`, reference).GetLedgerRow()
 	w.mails(0, 1)
-	w.must(`operator "billing_book": {"registrar": %q, "kind": "reversal", "undoes": %d, "text": "Returned"}`, reference, row)
+	w.must(`operator "billing_book": {"registrar": %q, "kind": "reversal", "undoes": %d, "text": "Returned", "booked_on": %q}`,
+		reference, row, w.Now.Format(time.DateOnly))
 	has(t, w.mails(0, 1)[0], "Please pay 12.10 EUR", "The bank has taken back")
 }
 

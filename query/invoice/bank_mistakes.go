@@ -16,9 +16,6 @@ import (
 
 // What helps staff with a payer's slip, and with their own.
 
-// maxRowsAfterShare bounds the rows of a customer's account among which a share's sales are looked for.
-const maxRowsAfterShare = 200
-
 // SuggestedRequests returns the open requests whose references are one slip away from one in the text
 // of a waiting payment. Each has the amount that it asks for.
 func SuggestedRequests(tx *store.ReadTx, p *store.BankPayment) (suggested []PaymentShare) {
@@ -89,68 +86,92 @@ func (r *PaymentRequest) Asked() string {
 	return fmt.Sprintf("%s asks for %s %s: %s.", r.Reference, r.Due, r.Currency, what)
 }
 
-// Purchase is an invoice that a direct customer has got since a share was booked to her.
+// ShareDebt is what one request of a direct customer owes if a share is taken back.
+type ShareDebt struct {
+	Request   string     `json:"payment_request"`
+	Amount    string     `json:"amount"`
+	Purchases []Purchase `json:"purchases" doc:"The request's invoices, first those that are newer than the share. A credit note for one cancels the debt."`
+}
+
+// Purchase is an invoice of a direct customer that credit notes have not wholly cancelled.
 type Purchase struct {
 	Invoice string   `json:"invoice"`
-	Request string   `json:"payment_request"`
 	Names   []string `json:"names"`
 	Net     string   `json:"net" doc:"What credit notes have left of it, without tax."`
 	Tax     string   `json:"tax" doc:"The tax on that."`
 }
 
-// purchasesSince returns those of a request's customer after a ledger row: first those of the request
-// itself, and then the oldest.
-func purchasesSince(tx *store.ReadTx, request *registry.PaymentRequest, after uint64) (purchases []Purchase) {
-	firstSale := map[string]time.Time{}
-	references := []string{request.Reference}
-	read := 0
-	tx.AccountRowsAfter(store.CreditAccount(request.CustomerNumber), after, func(row *store.LedgerRow) bool {
-		isSale := row.Kind == store.LedgerCustomerSale && row.Currency == request.Currency
-		if isSale && firstSale[row.Request].IsZero() {
-			firstSale[row.Request] = row.At
-			if row.Request != request.Reference {
-				references = append(references, row.Request)
-			}
-		}
-		read++
-		return read < maxRowsAfterShare
-	})
-	for _, reference := range references {
-		since, hasSale := firstSale[reference]
-		for _, i := range tx.RequestInvoices(reference) {
-			net, tax := tx.UncreditedDirect(i)
-			if !hasSale || i.Corrects != "" || i.IssuedAt.Before(since) || !net.IsPositive() {
-				continue
-			}
-			purchase := Purchase{Invoice: i.Number, Request: reference, Names: []string{}, Net: net.Format(i.Currency), Tax: tax.Format(i.Currency)}
-			for _, item := range i.Direct.Items {
-				purchase.Names = append(purchase.Names, string(item.Name))
-			}
-			purchases = append(purchases, purchase)
+// foreseeDebts fills in the debts that taking back a share leaves. It does nothing unless the share is money that
+// came in, and the customer's requests can have debts of their own.
+func (s *PaymentShare) foreseeDebts(tx *store.ReadTx, request *registry.PaymentRequest) {
+	payment, found := tx.LedgerRow(s.Row)
+	isIncoming := found && payment.From == store.AccountBank
+	if !isIncoming || request.CustomerNumber == 0 || tx.FeatureLevel() < registry.LevelMistakenDebt {
+		return
+	}
+	var total money.Amount
+	for _, debt := range house.DebtsWithout(tx, request, payment) {
+		owed := debt.Amount.Minus(debt.Credited)
+		if owed.IsPositive() {
+			total = total.Plus(owed)
+			s.Debts = append(s.Debts, ShareDebt{
+				Request:   debt.Request,
+				Amount:    owed.Format(request.Currency),
+				Purchases: purchasesOf(tx, debt.Request, payment.At),
+			})
 		}
 	}
-	return purchases
+	s.Debt = total.Format(request.Currency)
 }
 
-// creditNotesFor returns a sentence with the command of each credit note that it takes to cancel a debt.
-func creditNotesFor(debt money.Amount, currency string, purchases []Purchase) (sentences []string) {
-	var credited []string
-	for _, p := range purchases {
-		if !debt.IsPositive() || slices.Contains(credited, p.Invoice) {
+// purchasesOf returns the purchases of a request. Those from the given time on come first.
+func purchasesOf(tx *store.ReadTx, reference string, since time.Time) []Purchase {
+	newer := []Purchase{}
+	var older []Purchase
+	for _, i := range tx.RequestInvoices(reference) {
+		net, tax := tx.UncreditedDirect(i)
+		if i.Corrects != "" || !net.IsPositive() {
 			continue
 		}
-		net := writtenAmount(p.Net, currency)
-		tax := writtenAmount(p.Tax, currency)
-		cancelled := money.Min(debt, net.Plus(tax))
-		command := fmt.Sprintf("cadastre billing credit %s --invoice %s", p.Request, shellword.Quote(p.Invoice))
-		if cancelled.Less(net.Plus(tax)) {
-			command += fmt.Sprintf(" --amount %s --currency %s", netCovering(debt, net, tax, currency).Format(currency), currency)
+		purchase := Purchase{Invoice: i.Number, Names: []string{}, Net: net.Format(i.Currency), Tax: tax.Format(i.Currency)}
+		for _, item := range i.Direct.Items {
+			purchase.Names = append(purchase.Names, string(item.Name))
 		}
-		sentences = append(sentences,
-			fmt.Sprintf("If the customer did not order %s, this credit note cancels %s of the debt: %s --reason 'Payment assigned in error'",
-				strings.Join(p.Names, ", "), cancelled.FormatWithCurrency(currency), command))
-		credited = append(credited, p.Invoice)
-		debt = debt.Minus(cancelled)
+		if i.IssuedAt.Before(since) {
+			older = append(older, purchase)
+		} else {
+			newer = append(newer, purchase)
+		}
+	}
+	return append(newer, older...)
+}
+
+// creditNotesFor returns a sentence with the command of each credit note that it takes to cancel the debts.
+// Several shares may leave debts on one request.
+func creditNotesFor(debts []ShareDebt, currency string) (sentences []string) {
+	owed := map[string]money.Amount{}
+	for _, debt := range debts {
+		owed[debt.Request] = owed[debt.Request].Plus(writtenAmount(debt.Amount, currency))
+	}
+	for _, debt := range debts {
+		left := owed[debt.Request]
+		delete(owed, debt.Request)
+		for _, p := range debt.Purchases {
+			if !left.IsPositive() {
+				break
+			}
+			net := writtenAmount(p.Net, currency)
+			tax := writtenAmount(p.Tax, currency)
+			cancelled := money.Min(left, net.Plus(tax))
+			command := fmt.Sprintf("cadastre billing credit %s --invoice %s", debt.Request, shellword.Quote(p.Invoice))
+			if cancelled.Less(net.Plus(tax)) {
+				command += fmt.Sprintf(" --amount %s --currency %s", netCovering(left, net, tax, currency).Format(currency), currency)
+			}
+			sentences = append(sentences,
+				fmt.Sprintf("If the customer did not order %s, this credit note cancels %s of the debt: %s --reason 'Payment assigned in error'",
+					strings.Join(p.Names, ", "), cancelled.FormatWithCurrency(currency), command))
+			left = left.Minus(cancelled)
+		}
 	}
 	return sentences
 }

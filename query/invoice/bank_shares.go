@@ -8,7 +8,6 @@ import (
 
 	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
-	"cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/registry/money"
 	"cadastre/store"
@@ -23,8 +22,8 @@ type PaymentShare struct {
 	Customer uint64   `json:"customer,omitempty" doc:"The number of the request's customer."`
 	Balance  string   `json:"balance,omitempty" doc:"What the payer has now. Taking back more leaves a debt."`
 
-	Debt      string     `json:"debt,omitempty" doc:"The debt that taking it back leaves a direct customer. What they have paid for other names does not lower it."`
-	Purchases []Purchase `json:"purchases,omitempty" doc:"The invoices that a direct customer has got since. A credit note for one cancels such a debt."`
+	Debt  string      `json:"debt,omitempty" doc:"The debt that taking it back leaves a direct customer. What they have paid for other names does not lower it."`
+	Debts []ShareDebt `json:"debts,omitempty" doc:"That debt, divided among the requests that have spent the money."`
 }
 
 func sharesOf(stored []store.BankShare, currency string) (shares []PaymentShare) {
@@ -49,17 +48,6 @@ func (s *PaymentShare) Label() string {
 	return s.To + " for " + strings.Join(s.Names, ", ")
 }
 
-// debtWithout returns the debt that the request would get if the payment in the ledger row were
-// taken back. It returns "" unless the row is money that came in and the request can have a debt of
-// its own.
-func debtWithout(tx *store.ReadTx, request *registry.PaymentRequest, row uint64) string {
-	payment, found := tx.LedgerRow(row)
-	if !found || payment.From != store.AccountBank || request.CustomerNumber == 0 || tx.FeatureLevel() < registry.LevelMistakenDebt {
-		return ""
-	}
-	return house.DebtWithout(tx, request, payment).Format(request.Currency)
-}
-
 // BookedShares returns the booked shares of a payment. Shares that are not reversed include their
 // payer's balance.
 func BookedShares(tx *store.ReadTx, p *store.BankPayment) []PaymentShare {
@@ -69,8 +57,7 @@ func BookedShares(tx *store.ReadTx, p *store.BankPayment) []PaymentShare {
 		balance := tx.AccountBalance(store.RegistrarAccount(registry.RegistrarID(share.To)), p.Currency)
 		if request, found := tx.PaymentRequest(share.To); found {
 			share.describe(request)
-			share.Purchases = purchasesSince(tx, request, share.Row)
-			share.Debt = debtWithout(tx, request, share.Row)
+			share.foreseeDebts(tx, request)
 			balance = tx.BalanceOf(request)
 		}
 		if _, isReversed := tx.ReversalOf(share.Row); !isReversed {
@@ -163,8 +150,7 @@ func (p *BankPayment) TakingBack(payer string) *fsmpb.Command {
 func (p *BankPayment) DebtsWithout(payer string) (sentences []string) {
 	var owners []string
 	left := map[string]money.Amount{}
-	taken := map[string]money.Amount{}
-	purchases := map[string][]Purchase{}
+	debts := map[string][]ShareDebt{}
 	for _, share := range p.Shares {
 		if share.Balance == "" || payer != "" && share.To != TypedPayer(payer) {
 			continue
@@ -180,15 +166,13 @@ func (p *BankPayment) DebtsWithout(payer string) (sentences []string) {
 			}
 		}
 		left[owner] = left[owner].Minus(writtenAmount(cmp.Or(share.Debt, share.Amount), p.Currency))
-		taken[owner] = taken[owner].Plus(writtenAmount(share.Amount, p.Currency))
-		purchases[owner] = append(purchases[owner], share.Purchases...)
+		debts[owner] = append(debts[owner], share.Debts...)
 	}
 	for _, owner := range owners {
 		if left[owner].IsNegative() {
 			debt := left[owner].Neg().FormatWithCurrency(p.Currency)
 			sentences = append(sentences, owner+" keeps what the money has bought, and is left with a debt of "+debt+".")
-			newDebt := money.Min(left[owner].Neg(), taken[owner])
-			sentences = append(sentences, creditNotesFor(newDebt, p.Currency, purchases[owner])...)
+			sentences = append(sentences, creditNotesFor(debts[owner], p.Currency)...)
 		}
 	}
 	return sentences

@@ -45,8 +45,11 @@ func newReverseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Use:   "reverse ID ROW",
 		Short: "Undo a payment, fee or credit",
 		Long: `Books the opposite of a row that "registrar ledger" shows. Each row can be reversed once. The row and its
-reference stay in the ledger, so the right booking needs a new reference.`,
-		Example: "  cadastre billing reverse acme 4711 --reason 'Returned by the bank'",
+reference stay in the ledger, so the right booking needs a new reference.
+
+Give --booked-on if the bank or the card's issuer has returned a payment. Without it, the booking counts as
+your mistake, and a direct customer owes only what the money has bought, as after "billing unassign".`,
+		Example: "  cadastre billing reverse acme 4711 --booked-on 2027-03-31 --reason 'Returned by the bank'",
 		Args:    cobra.ExactArgs(2),
 	})
 }
