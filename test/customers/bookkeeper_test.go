@@ -120,13 +120,51 @@ func (s *story) callsAbout(e *entry) bool {
 	return s.today().Sub(e.day) > 77*day || slices.ContainsFunc(s.requests[e.request].Items, isDeleted)
 }
 
-func (s *story) decideOnPayment(e *entry, verb string, body object) {
+// sendDecision sends a decision on a payment, and confirms it if the registry takes the payment for another one.
+func (s *story) sendDecision(e *entry, verb string, body object) answer {
 	line := fmt.Sprint("POST /bank-payments/", e.number, "/", verb)
 	a := s.call(line, body)
 	if row := regexp.MustCompile(`--differs-from (\d+)`).FindSubmatch(a.body); !a.isOK() && row != nil {
 		body["differs_from"], _ = strconv.Atoi(string(row[1]))
 		a = s.call(line, body)
 	}
+	return a
+}
+
+// unorderedName returns the name for which a refusal advises to make a request first, or "".
+func unorderedName(a answer) string {
+	found := regexp.MustCompile(`first run: cadastre billing request ([\w.]+)`).FindSubmatch(a.body)
+	if a.isOK() || found == nil {
+		return ""
+	}
+	return string(found[1])
+}
+
+// orderFirst makes a request for a name, and puts its reference in the name's place in a decision.
+func (s *story) orderFirst(text string, body object) {
+	reference := referenceIn(s.MustCLI("billing", "request", text))
+	s.noteOrder(s.names[text].holder, reference, "orders for a short payment")
+	if body["registrar"] == text {
+		body["registrar"] = reference
+	}
+	shares, _ := body["shares"].([]object)
+	for _, share := range shares {
+		if share["to"] == text {
+			share["to"] = reference
+		}
+	}
+}
+
+func (s *story) decideOnPayment(e *entry, verb string, body object) {
+	a := s.sendDecision(e, verb, body)
+	for unorderedName(a) != "" {
+		s.orderFirst(unorderedName(a), body)
+		a = s.sendDecision(e, verb, body)
+	}
+	s.requireDecided(e, verb, body, a)
+}
+
+func (s *story) requireDecided(e *entry, verb string, body object, a answer) {
 	s.hold(a.isOK(), "nobody can %s %s of %v: %s", verb, e.id, e.person, a.body)
 	s.note(verb, e.id, e.person, body)
 	s.readPayments() // its return may be the next

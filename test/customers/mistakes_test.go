@@ -42,8 +42,11 @@ func (s *story) assignWrongly() {
 			continue
 		}
 		m := &mistake{payment: e, holder: s.names[text].holder, madeOn: s.today(), noticedOn: s.today().Add(s.days(2, 50))}
-		e.mistake = m
-		s.assignMistake(m, text)
+		isAssigned := s.assignMistake(m, text)
+		if !isAssigned {
+			s.note("wrong assignments refused", e.id, m.holder, text)
+			continue
+		}
 		m.holder.mistakes = append(m.holder.mistakes, m)
 		m.holder.newAmountOn = s.today()
 		r := s.request(m.request)
@@ -55,11 +58,18 @@ func (s *story) assignWrongly() {
 }
 
 // assignMistake assigns the payment of a mistake to a name, and notes what the holder had and owed until then.
-func (s *story) assignMistake(m *mistake, text string) {
+// The bookkeeper drops the guess if the registry asks whether the holder wants a renewal at all.
+func (s *story) assignMistake(m *mistake, text string) (isAssigned bool) {
 	s.advance(time.Second) // a tick spends what has just been booked
 	before := s.customer(m.holder)
 	m.lastDocument = fmt.Sprintf("INV-%06d", len(list[document](s.node, "/invoices", "")))
-	s.decideOnPayment(m.payment, "assign", object{"registrar": text})
+	body := object{"registrar": text}
+	a := s.sendDecision(m.payment, "assign", body)
+	if unorderedName(a) != "" {
+		return false
+	}
+	m.payment.mistake = m
+	s.requireDecided(m.payment, "assign", body, a)
 	m.request = m.payment.bookedTo
 	s.learn(s.request(m.request))
 	m.settled = before.owes() - s.customer(m.holder).owes()
@@ -67,6 +77,7 @@ func (s *story) assignMistake(m *mistake, text string) {
 	invoiced := sum(earlier, func(d document) amount { return max(0, d.Total) })
 	paid := s.paidTowards(m) - m.payment.amount
 	m.paidByCredit = max(0, invoiced-paid-before.debtOn(m.request))
+	return true
 }
 
 // documentsOf returns the invoices and credit notes of a mistake's request, from before the mistake and since.
