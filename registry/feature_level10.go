@@ -27,6 +27,8 @@ const (
 	LevelMistakenDebt uint32 = 10
 	// LevelInstalments counts a request as paid once its own payments add up to its price.
 	LevelInstalments uint32 = 10
+	// LevelExactPayment spends a payment of exactly what a request asks on the names that the request still has.
+	LevelExactPayment uint32 = 10
 	// LevelNoPartOrders refuses to assign money to a name if that would order a year which it does not pay.
 	LevelNoPartOrders uint32 = 10
 	// LevelStatementAccount keeps each bank statement with its account.

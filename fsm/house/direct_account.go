@@ -131,6 +131,10 @@ func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted bi
 // If staff have assigned the payment to one name, and it is less than the request asked for or the request
 // has a debt for that name, then only that name is marked. The names count as paid if the payment has what was
 // asked, or completes their price together with the request's earlier payments.
+//
+// A payment of exactly what the quoted requests now ask is not for a name that had moved to another request by
+// the bank's day. For example, a request has two names. After one is deleted, the customer pays the 12.10 that are
+// still asked. This money renews the other name, even if the bank has it on the day of the deletion.
 func markWanted(
 	ctx *core.Context, paid *registry.PaymentRequest, quoted billing.Quoted, payment *store.LedgerRow,
 ) (asked money.Amount) {
@@ -139,11 +143,19 @@ func markWanted(
 	isForDebt := paid.DebtMinor > 0 && isSoldBy(paid, quoted.Name)
 	isForOneName := quoted.Name != "" && (isPart || isForDebt)
 
+	references := append([]string{paid.Reference}, quoted.References...)
+	isExact := ctx.Has(registry.LevelExactPayment) && amount == askedByOpenRequests(ctx.Read(), references)
+	bankDay := bankDayOf(ctx.Read(), payment)
+
 	var requests []*registry.PaymentRequest
 	var wanted []*registry.PaymentItem
 	prices := map[string]money.Amount{} // of the wanted items, by reference
 	collect := func(p *registry.PaymentRequest, name registry.DomainName) {
 		if isForOneName && quoted.Name != name {
+			return
+		}
+		hadMoved := !slices.Contains(references, p.Reference) && !ctx.Read().Calendar().Day(p.CreatedAt).After(bankDay)
+		if isExact && hadMoved {
 			return
 		}
 		at := slices.IndexFunc(requests, hasReference(p.Reference))
@@ -156,7 +168,7 @@ func markWanted(
 			prices[p.Reference] = prices[p.Reference].Plus(money.Of(item.GrossMinor))
 		}
 	}
-	for _, reference := range append([]string{paid.Reference}, quoted.References...) {
+	for _, reference := range references {
 		old, found := ctx.Tx().PaymentRequest(reference)
 		if !found || !shareAccount(old, paid) {
 			continue
@@ -176,7 +188,7 @@ func markWanted(
 	}
 	for _, item := range wanted {
 		if ctx.Has(registry.LevelBankDay) {
-			notePaidOn(item, bankDayOf(ctx.Read(), payment), isInFull)
+			notePaidOn(item, bankDay, isInFull)
 		}
 		item.Refusal = 0
 		item.Want = max(item.Want, registry.WantQuoted)
@@ -189,6 +201,17 @@ func markWanted(
 		ctx.Tx().PutPaymentRequest(p)
 	}
 	return asked
+}
+
+// askedByOpenRequests returns what was last asked by those of the given requests that have open names.
+func askedByOpenRequests(tx *store.ReadTx, references []string) (sum money.Amount) {
+	for _, reference := range slices.Compact(slices.Sorted(slices.Values(references))) {
+		p, found := tx.PaymentRequest(reference)
+		if found && p.Has(registry.ItemOpen) {
+			sum = sum.Plus(money.Of(p.AskedMinor))
+		}
+	}
+	return sum
 }
 
 // paidTo returns the sum of a request's payments, less its repayments and reversals.

@@ -70,6 +70,23 @@ func TestTimelyPaymentCountsAfterAYearWithoutStatements(t *testing.T) {
 	s.wantName("one", "2028")
 }
 
+func TestExactPaymentIsForTheNamesThatItsRequestStillHad(t *testing.T) {
+	// Before the deletion, 12.10 are a part of 24.20, and save the name that is in more danger.
+	for day, renewed := range map[string]string{"2027-01-29": "one", "2027-01-30": "two", "2027-01-31": "two"} {
+		s := newShop(t, "one")
+		s.goTo("2026-01-15")
+		s.Do("house", "domain_create", `"name": "two.example", "roid": "D", "registrant": "jane", "fee": {"amount_minor": 9999}`)
+		s.goTo("2026-12-11", "2027-01-10")
+		request := s.requestFor("one")
+		s.wantRequest(request, "unpaid due 24.20 left 0.00")
+		s.goTo("2027-01-30", "2027-01-31")
+		s.wantRequest(request, "unpaid due 12.10 left 0.00")
+		s.paidOn(day, 1210, request)
+		s.wantName(renewed, "2028")
+		s.wantMoney(request, "0.00 0.00")
+	}
+}
+
 func TestTimelyMoneyCountsOnce(t *testing.T) {
 	s, request := deletedShop(t, "one", "two")
 	s.imports(arrived("2027-01-20", 1210, s.requestFor("one")), arrived("2027-02-10", 1210, request))
