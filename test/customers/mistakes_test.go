@@ -23,7 +23,8 @@ type mistake struct {
 	lastDocument string
 	// paidByCredit is the part of the request's earlier sales that the holder's credit had paid.
 	paidByCredit amount
-	// settled is how much of the holder's other debts the money has paid, directly or by a credit note for what it bought.
+	// settled is how much of the holder's other debts the money has paid: directly, by a credit note for what it
+	// bought, or as the credit from which another mistake was taken back.
 	settled amount
 }
 
@@ -148,6 +149,11 @@ func (s *story) takeBack(m *mistake) {
 	s.note("assignments taken back", m.payment.id, m.holder, m.request, "leaves a debt of", debt)
 	taken := before.money() - after.money()
 	s.hold(taken <= unspent, "taking %s back costs %v %d, and only %d of it were unspent", m.payment.id, m.holder, taken, unspent)
+	for _, other := range m.holder.mistakes {
+		if !other.isTakenBack {
+			other.settled += max(0, taken)
+		}
+	}
 	if debt == 0 {
 		return
 	}

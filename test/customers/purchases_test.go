@@ -36,10 +36,12 @@ func hasName(items []item, text string) bool {
 	return slices.ContainsFunc(items, func(i item) bool { return i.Name == text })
 }
 
-// hasPaidInFull reports whether a booked purchase covers an item of a request. One of a renewal also covers a restore without a fee.
-func (p *person) hasPaidInFull(reference string, sold item) bool {
+// hasPaidInFull reports whether a booked purchase covers an item of a request. One of a renewal also covers a restore without a fee,
+// unless that renewal has been sold itself.
+func (s *story) hasPaidInFull(p *person, reference string, sold item) bool {
 	for _, bought := range p.purchases {
-		if bought.payment.state != "booked" || bought.request != reference && sold.Operation != "restore" {
+		isReplaced := sold.Operation == "restore" && !hasName(s.sold[bought.request], sold.Name)
+		if bought.payment.state != "booked" || bought.request != reference && !isReplaced {
 			continue
 		}
 		if slices.ContainsFunc(bought.items, func(i item) bool { return i.Name == sold.Name && i.Price >= sold.Price }) {
@@ -59,7 +61,7 @@ func (s *story) unpaidSales(p *person, since time.Time) (items []item) {
 	}
 	for reference := range references {
 		for _, i := range s.sold[reference] {
-			if !p.hasPaidInFull(reference, i) {
+			if !s.hasPaidInFull(p, reference, i) {
 				items = append(items, i)
 			}
 		}
@@ -77,7 +79,7 @@ func (s *story) isCreditElsewhere(p *person, w *wish, open []*request) bool {
 	for _, r := range open {
 		items := r.itemsThatAre("open")
 		if s.ownerOf(r.Reference) == p && r.Due < priceOf(items) {
-			uses = append(uses, slices.DeleteFunc(items, func(i item) bool { return p.hasPaidInFull(r.Reference, i) })...)
+			uses = append(uses, slices.DeleteFunc(items, func(i item) bool { return s.hasPaidInFull(p, r.Reference, i) })...)
 		}
 	}
 	return slices.ContainsFunc(uses, func(i item) bool { return !hasName(s.requests[w.request].Items, i.Name) })
