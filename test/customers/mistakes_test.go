@@ -26,6 +26,8 @@ type mistake struct {
 	// settled is how much of the holder's other debts the money has paid: directly, by a credit note for what it
 	// bought, or as the credit from which another mistake was taken back.
 	settled amount
+	// returned is what the holder owed before the mistake because the bank had returned payments.
+	returned amount
 }
 
 // assignWrongly has the bookkeeper guess whose name an unclear payment for a renewal is for.
@@ -74,6 +76,7 @@ func (s *story) assignMistake(m *mistake, text string) (isAssigned bool) {
 	m.request = m.payment.bookedTo
 	s.learn(s.request(m.request))
 	m.settled = before.owes() - s.customer(m.holder).owes()
+	m.returned = before.owes() - before.debt()
 	earlier, _ := s.documentsOf(m)
 	invoiced := sum(earlier, func(d document) amount { return max(0, d.Total) })
 	paid := s.paidTowards(m) - m.payment.amount
@@ -263,7 +266,7 @@ func (s *story) auditDebts(p *person) map[string]amount {
 	}
 	s.hold(owed <= takenBack, "%v owes %v, and staff took back %d", p, debts, takenBack)
 	since := p.mistakes[0].madeOn
-	got := priceOf(s.unpaidSales(p, since)) + s.paidOutSince(p, since)
+	got := p.mistakes[0].returned + priceOf(s.unpaidSales(p, since)) + s.paidOutSince(p, since)
 	s.hold(owed <= got, "%v is asked for %v, and has paid in full for all but %d of what she has got", p, debts, got)
 	return debts
 }
