@@ -265,10 +265,14 @@ func scheduleCheck(ctx *core.Context, p *registry.PaymentRequest, isHeldUp bool)
 	application, found := ctx.Tx().PortalRequest(p.Application)
 	awaitsRefund := found && application.State == registry.RequestRefundDue
 	hasMoneyOrDebt := p.ShowsAccount || p.DebtMinor > 0
+	// A paid item does not lapse. It stays open for as long as the rules refuse it.
+	isUnpaid := func(item registry.PaymentItem) bool {
+		return item.State == registry.ItemOpen && item.Want != registry.WantPaid
+	}
 	switch {
 	case isHeldUp:
 		next = ctx.Now().Add(saleRetryInterval)
-	case p.Has(registry.ItemOpen) && canLapse(ctx.Read(), p):
+	case slices.ContainsFunc(p.Items, isUnpaid) && canLapse(ctx.Read(), p):
 		next = core.Earlier(next, lapseOf(p))
 	case p.Has(registry.ItemOpen), hasMoneyOrDebt, hasUnfinishedSale(p), awaitsRefund:
 		// The usual interval applies.
