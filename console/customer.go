@@ -102,8 +102,8 @@ func (p *customerPage) headline() (head, error) {
 		h.Actions = append(h.Actions, correctionLink(c.Contacts[0], false))
 	}
 	for _, a := range c.Accounts {
-		if isAboveZero(a.Credit, a.Currency) {
-			h.Actions = append(h.Actions, link{Text: "Pay back " + a.Currency, URL: repaymentAddress(a.Request, a.Credit)})
+		if free := invoice.Repayable(a.Credit, a.Reserved, a.Currency); free != "" {
+			h.Actions = append(h.Actions, link{Text: "Pay back " + a.Currency, URL: repaymentAddress(a.Request, free)})
 		}
 	}
 	join := withQuery(joinPath, "into", fmt.Sprint(c.Number))

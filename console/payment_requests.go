@@ -120,19 +120,15 @@ func (req *request) requestRow(cursor string, r *invoice.PaymentRequest) row {
 	if r.Customer != 0 {
 		customer.URL = customerAddress(r.Customer)
 	}
-	items := []string{itemsText(r)}
-	for _, h := range r.Held {
-		items = append(items, h.Sentence())
-	}
+	items := append([]string{itemsText(r)}, r.Remarks()...)
 	state := cell{Text: keyText(r.State), Value: r.State, Class: "st"}
 	pay := cell{}
 	repay := cell{}
 	if r.State == invoice.RequestUnpaid {
 		state.Class, pay = "st wait", linkCell(req.allowedLink("Book", withQuery(paymentRequestsPath+"/pay", "request", r.Reference, "amount", r.Due)))
 	}
-	// cannot fail, since RequestOf formatted the amount
-	if minor, _ := registry.ParseAmount(r.Balance, r.Currency); minor > 0 {
-		repay = linkCell(req.allowedLink("Record", withQuery(paymentRequestsPath+"/repay", "request", r.Reference, "amount", r.Balance)))
+	if free := invoice.Repayable(r.Balance, r.Reserved, r.Currency); free != "" {
+		repay = linkCell(req.allowedLink("Record", repaymentAddress(r.Reference, free)))
 	}
 	var waive cell
 	if r.IsPartlyPaid() {

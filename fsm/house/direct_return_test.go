@@ -1,9 +1,12 @@
 package house_test
 
 import (
+	"fmt"
 	"testing"
 
+	"cadastre/query/invoice"
 	"cadastre/registry"
+	"cadastre/store"
 	"cadastre/test/logtest"
 )
 
@@ -104,6 +107,25 @@ func TestTimelyPaymentWaitsForAStatusToGo(t *testing.T) {
 			s.wantRequest(restore, renewalIsDone)
 		})
 	}
+}
+
+func TestRefusedOrderWaitsPastItsLastDayWithoutHoldingUpTicks(t *testing.T) {
+	const bar = `"name": "one.example", %q: ["serverRenewProhibited"]`
+	s := newShop(t, "one")
+	order := s.asks("one")
+	logtest.Check(t, s.staff("domain_server_update", bar, "add_statuses"))
+	s.pays(1500, order)
+	s.goTo("2026-03-01", "2026-06-01", "2026-09-01") // the order would have lapsed if it were unpaid
+	s.View(func(tx *store.ReadTx) {
+		p, _ := tx.PaymentRequest(order)
+		r := invoice.RequestOf(tx, p)
+		s.wantIn(fmt.Sprint(r.Remarks()), "Do not pay back 12.10 EUR")
+		if free := invoice.Repayable(r.Balance, r.Reserved, "EUR"); free != "2.90" {
+			t.Errorf("staff may pay back %q of 15.00, want 2.90", free)
+		}
+	})
+	logtest.Check(t, s.staff("domain_server_update", bar, "remove_statuses"))
+	s.wantName("one", "2028")
 }
 
 // Her other name expires on 1 April, and she lets it go.

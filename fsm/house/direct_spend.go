@@ -295,6 +295,14 @@ func SpareCredit(tx *store.ReadTx, p *registry.PaymentRequest) money.Amount {
 	return spendingFor(tx, p).spare
 }
 
+// ReservedCredit returns the money of a request's customer that belongs to paid orders which have to wait.
+func ReservedCredit(tx *store.ReadTx, p *registry.PaymentRequest) money.Amount {
+	if p.CustomerNumber == 0 {
+		return money.Amount{}
+	}
+	return tx.MoneyOf(p).Credit.AtLeastZero().Minus(spendingFor(tx, p).left)
+}
+
 // isForSale reports whether an item is open, and its name is still as it was when the request was made.
 func isForSale(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.PaymentItem) bool {
 	house, hasHouse := tx.HouseRegistrar()

@@ -29,6 +29,7 @@ type Customer struct {
 type CustomerAccount struct {
 	Currency string `json:"currency"`
 	Credit   string `json:"credit" doc:"What the customer can spend. It is negative if they owe money."`
+	Reserved string `json:"reserved,omitempty" doc:"The part of the credit that pays for orders which have to wait. If you pay it back, their names can be lost."`
 	Refund   string `json:"refund" doc:"What is to be paid back to the customer, and buys nothing."`
 	Request  string `json:"payment_request" doc:"The request that shows it, and on which to record a repayment."`
 }
@@ -76,7 +77,10 @@ func CustomerOf(tx *store.ReadTx, number uint64) (*Customer, bool) {
 	}
 	for _, p := range tx.PaymentRequests(store.RequestsWithMoneyOf(c.Number), maxCustomerItems) {
 		has := tx.MoneyOf(p)
-		c.Accounts = append(c.Accounts, CustomerAccount{p.Currency, has.Credit.Format(p.Currency), has.Refund.Format(p.Currency), p.Reference})
+		c.Accounts = append(c.Accounts, CustomerAccount{
+			Currency: p.Currency, Credit: has.Credit.Format(p.Currency), Reserved: reservedText(tx, p),
+			Refund: has.Refund.Format(p.Currency), Request: p.Reference,
+		})
 	}
 	for _, p := range tx.PaymentRequests(store.OwnDebtsOf(c.Number), maxCustomerItems) {
 		c.Debts = append(c.Debts, CustomerDebt{p.Currency, registry.FormatAmount(p.DebtMinor, p.Currency), p.Reference})

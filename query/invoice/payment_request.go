@@ -33,6 +33,7 @@ type PaymentRequest struct {
 	Currency    string           `json:"currency"`
 	Due         string           `json:"due" doc:"What is still to be paid, with tax and less the customer's credit."`
 	Balance     string           `json:"balance" doc:"The customer's money that has bought nothing, shown with their request that was paid last. It is negative if a payment was taken back after its sale."`
+	Reserved    string           `json:"reserved,omitempty" doc:"The part of the balance that pays for orders which have to wait. If you pay it back, their names can be lost."`
 	Items       []RequestItem    `json:"items"`
 	Payments    []RequestPayment `json:"payments"`
 	Invoices    []Invoice        `json:"invoices"`
@@ -73,6 +74,36 @@ func StateOf(p *registry.PaymentRequest, s house.Standing) string {
 	}
 }
 
+// reservedText returns the reserved credit in the account of a request, or "" if there is none.
+func reservedText(tx *store.ReadTx, p *registry.PaymentRequest) string {
+	reserved := house.ReservedCredit(tx, p)
+	if reserved.IsZero() {
+		return ""
+	}
+	return reserved.Format(p.Currency)
+}
+
+// Repayable returns what can be paid back of a customer's money without costing them a name, or "" if nothing can.
+// The amounts are written as in a PaymentRequest or a CustomerAccount.
+func Repayable(has, reserved, currency string) string {
+	free := writtenAmount(has, currency).Minus(writtenAmount(cmp.Or(reserved, "0"), currency))
+	if !free.IsPositive() {
+		return ""
+	}
+	return free.Format(currency)
+}
+
+// Remarks returns the sentences that staff should read beside the request.
+func (r *PaymentRequest) Remarks() (sentences []string) {
+	for _, h := range r.Held {
+		sentences = append(sentences, h.Sentence())
+	}
+	if r.Reserved != "" {
+		sentences = append(sentences, "Do not pay back "+r.Reserved+" "+r.Currency+" of the balance of "+r.Reference+": an order waits with that money.")
+	}
+	return sentences
+}
+
 // RequestOf describes a request.
 func RequestOf(tx *store.ReadTx, p *registry.PaymentRequest) PaymentRequest {
 	bill, amount, calendar := BillOf(tx, p), registry.UnitOf(p.Currency).Format, tx.Calendar()
@@ -80,6 +111,9 @@ func RequestOf(tx *store.ReadTx, p *registry.PaymentRequest) PaymentRequest {
 		Reference: p.Reference, State: StateOf(p, bill.Standing), Contact: string(p.Contact), Application: p.Application, Currency: p.Currency,
 		CreatedOn: calendar.Day(p.CreatedAt).Format(time.DateOnly), Due: amount(bill.Due.Minor()), Balance: amount(bill.Balance.Minor()),
 		Customer: p.CustomerNumber, Held: HeldNamesOf(tx, p), Payments: []RequestPayment{}, Invoices: []Invoice{},
+	}
+	if p.ShowsAccount {
+		r.Reserved = reservedText(tx, p)
 	}
 	if r.State == RequestUnpaid {
 		r.PayBy = calendar.Day(bill.PayBy).Format(time.DateOnly)

@@ -49,7 +49,7 @@ type request struct {
 	Reference, State, Contact string
 	Customer                  uint64
 	PayBy                     date `json:"pay_by"`
-	Due, Balance              amount
+	Due, Balance, Reserved    amount
 	Items                     []item
 	Invoices                  []document
 	CreatedOn                 date `json:"created_on"`
@@ -108,6 +108,9 @@ type item struct {
 	Years                  int
 	Price                  amount
 }
+
+// repayable is the balance without the money that staff are told to keep.
+func (r *request) repayable() amount { return r.Balance - r.Reserved }
 
 func (r *request) itemsThatAre(state string) []item {
 	return slices.DeleteFunc(slices.Clone(r.Items), func(i item) bool { return i.State != state })

@@ -111,7 +111,7 @@ func (s *story) orderAtDesk() {
 
 // repay gives a customer all her money back.
 func (s *story) repay(r *request) {
-	s.payOut(r.Reference, r.Balance)
+	s.payOut(r.Reference, r.repayable())
 	s.ownerOf(r.Reference).lostMoneyOn = s.today()
 }
 
@@ -123,7 +123,7 @@ func (s *story) payOut(reference string, money amount) {
 
 func (s *story) repaySomebody() {
 	s.advance(time.Second) // a tick spends what has just come by card
-	withCredit := slices.DeleteFunc(list[*request](s.node, "/payment-requests", "show=credit&"), func(r *request) bool { return r.Balance <= 0 })
+	withCredit := slices.DeleteFunc(list[*request](s.node, "/payment-requests", "show=credit&"), func(r *request) bool { return r.repayable() <= 0 })
 	if len(withCredit) > 0 {
 		s.repay(pick(s, withCredit...))
 	}
@@ -152,7 +152,7 @@ func (s *story) issueCreditNote() {
 	}
 	s.note("credit notes", buyer, d.Number)
 	s.advance(time.Second)
-	if r := s.request(d.Request); r.Balance > 0 {
+	if r := s.request(d.Request); r.repayable() > 0 {
 		s.repay(r)
 	}
 }

@@ -50,13 +50,11 @@ func requestsText(list ...invoice.PaymentRequest) string {
 	if len(list) == 0 {
 		return "There are no such payment requests."
 	}
-	held := ""
+	lines := []string{strings.TrimRight(cli.FormatTable(requestRows(list)), "\n")}
 	for _, r := range list {
-		for _, h := range r.Held {
-			held += "\n" + h.Sentence()
-		}
+		lines = append(lines, r.Remarks()...)
 	}
-	return strings.TrimRight(cli.FormatTable(requestRows(list)), "\n") + held
+	return strings.Join(lines, "\n")
 }
 
 func requestRows(list []invoice.PaymentRequest) [][]string {
