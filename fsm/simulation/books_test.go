@@ -136,6 +136,8 @@ type registration struct {
 	failed    failedTransfer
 	// paidRestore is the request whose restore was paid in full when a person last acted.
 	paidRestore string
+	// retryBy is when the manual promises the next try of a paid restore that a freeze or a suspension has delayed.
+	retryBy time.Time
 
 	isPurgeOrdered bool
 	isOnlyImported bool

@@ -157,7 +157,10 @@ func (b *books) paidNames(e *event) {
 
 		arrived, left := e.moneySince(offer.request)
 		isPaid := !offer.free.Less(price) && !arrived.Minus(left).Less(price)
-		if !isPaid || e.is.isTimeStopped(d.TLD) || !e.is.mayHold(d.Sponsor, d.TLD) {
+		if isPaid && (e.is.isTimeStopped(d.TLD) || !e.is.mayHold(d.Sponsor, d.TLD)) {
+			r.retryBy = e.tx.Now().Add(10 * time.Minute)
+		}
+		if !isPaid || e.tx.Now().Before(r.retryBy) {
 			continue
 		}
 		b.require(e, offer.item.Refusal != 0, paidNames, "%s is paid and stays deleted", d.Name)
