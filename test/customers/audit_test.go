@@ -258,6 +258,13 @@ func (s *story) auditWish(p *person, w *wish, i item, open []*request) (isOver b
 	if !isBooked {
 		return false
 	}
+	isOpen := slices.ContainsFunc(open, func(r *request) bool { return r.Reference == w.request })
+	isEarly := i.Operation == "renew" && !isDeleted && w.expiry[i.Name].After(s.today())
+	if isEarly && !isOpen && w.usesCredit && p.hadStrangersMoneyOn(w.readOn) {
+		// Only a stranger's money had lowered the amount. The name is not due, and the payment is credit for it.
+		s.note("early orders that lapsed without a stranger's money", p, i.Name)
+		return true
+	}
 	mayLackMoney := i.Operation == "restore" && (w.usesCredit || hasMoneyBack) // she is then asked for the rest
 	if isDeleted && n.lock != nil {
 		s.hold(mayLackMoney || isHeldAsPaid(s.heldNames(), i.Name), "%v has paid for %s with %s, and staff are not told of its lock", p, i.Name, w.payment.id)

@@ -19,6 +19,7 @@ type mistake struct {
 	// noticedOn is when the bookkeeper sees it, unless the payer or the bank tells her sooner.
 	noticedOn   time.Time
 	isTakenBack bool
+	takenBackOn time.Time
 	// lastDocument is the number of the last invoice or credit note before the mistake.
 	lastDocument string
 	// paidByCredit is the part of the request's earlier sales that the holder's credit had paid.
@@ -144,6 +145,7 @@ func (s *story) takeBack(m *mistake) {
 	before := s.customer(m.holder)
 	unspent := s.unspentOn(m)
 	m.isTakenBack = true
+	m.takenBackOn = s.today()
 	m.payment.isUnclear = false
 	m.holder.newAmountOn = s.today()
 	s.decideOnPayment(m.payment, "unassign", object{"reason": "The wrong name"})
@@ -237,6 +239,13 @@ func (s *story) payDebt(m *mistake) {
 	}
 	s.addEntry(&entry{kind: "payment", person: m.holder, amount: r.Due, text: m.request, request: m.request})
 	s.note("debts paid", m.holder, m.request)
+}
+
+// hadStrangersMoneyOn reports whether a mistake that has since been taken back was in a person's account on a day.
+func (p *person) hadStrangersMoneyOn(day time.Time) bool {
+	return slices.ContainsFunc(p.mistakes, func(m *mistake) bool {
+		return m.isTakenBack && !m.madeOn.After(day) && !m.takenBackOn.Before(day)
+	})
 }
 
 // customer returns a person's money and debts. Somebody who never had a request has neither.

@@ -23,7 +23,9 @@ func (s *story) notePurchases(e *entry, wishes []*wish) {
 		}
 	}
 	asked := s.requests[e.request].itemsThatAre("open")
-	if len(wishes) == 0 && e.amount >= priceOf(asked) {
+	// Late money is kept for the restore of a deleted name that it quotes, and then pays for nothing else.
+	isLate := slices.ContainsFunc(asked, func(i item) bool { return s.names[i.Name] != nil && s.names[i.Name].isDeleted })
+	if len(wishes) == 0 && e.amount >= priceOf(asked) && !isLate {
 		p.purchases = append(p.purchases, purchase{e.request, asked, e})
 	}
 }
