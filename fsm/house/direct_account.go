@@ -113,8 +113,8 @@ func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted bi
 		return
 	case isUndoing: // a reversal changes the credit alone
 	case amount.IsPositive():
-		asked := markWanted(ctx, p, quoted, row)
-		usedForDebts := payDebts(ctx, p, quoted, amount.Minus(asked))
+		needed := markWanted(ctx, p, quoted, row)
+		usedForDebts := payDebts(ctx, p, quoted, amount.Minus(needed))
 		amount = amount.Minus(usedForDebts)
 		p, _ = ctx.Tx().PaymentRequest(row.Request) // markWanted and payDebts may have written it
 	default: // a repayment comes first out of the money that was set aside for it
@@ -126,7 +126,7 @@ func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted bi
 	checkSoon(ctx, p)
 }
 
-// markWanted marks the names that a payment is for, and returns the amount that was asked for these names.
+// markWanted marks the names that a payment is for, and returns how much of the payment these names need.
 // They are the names of the paid request, and of the other requests of its account that the payment quotes.
 // If staff have assigned the payment to one name, and it is less than the request asked for or the request
 // has a debt for that name, then only that name is marked. The names count as paid if the payment has what was
@@ -137,7 +137,7 @@ func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted bi
 // still asked. This money renews the other name, even if the bank has it on the day of the deletion.
 func markWanted(
 	ctx *core.Context, paid *registry.PaymentRequest, quoted billing.Quoted, payment *store.LedgerRow,
-) (asked money.Amount) {
+) (needed money.Amount) {
 	amount := billing.PaidIn(payment)
 	isPart := amount.Less(money.Of(paid.AskedMinor))
 	isForDebt := paid.DebtMinor > 0 && isSoldBy(paid, quoted.Name)
@@ -150,6 +150,7 @@ func markWanted(
 	var requests []*registry.PaymentRequest
 	var wanted []*registry.PaymentItem
 	prices := map[string]money.Amount{} // of the wanted items, by reference
+	costs := map[string]money.Amount{}  // the same, with restores at the price that holds for the bank's day
 	collect := func(p *registry.PaymentRequest, name registry.DomainName) {
 		if isForOneName && quoted.Name != name {
 			return
@@ -166,6 +167,7 @@ func markWanted(
 		if item := itemFor(requests[at], name); !slices.Contains(wanted, item) {
 			wanted = append(wanted, item)
 			prices[p.Reference] = prices[p.Reference].Plus(money.Of(item.GrossMinor))
+			costs[p.Reference] = costs[p.Reference].Plus(priceOn(ctx.Read(), &line{request: p, PaymentItem: item}, bankDay))
 		}
 	}
 	for _, reference := range references {
@@ -177,10 +179,14 @@ func markWanted(
 		eachPresentItem(ctx, old, collect)
 	}
 
-	var price money.Amount
+	var price, asked money.Amount
 	for _, p := range requests {
 		price = price.Plus(prices[p.Reference])
 		asked = asked.Plus(money.Min(money.Of(p.AskedMinor), prices[p.Reference]))
+		needed = needed.Plus(money.Min(money.Of(p.AskedMinor), costs[p.Reference]))
+	}
+	if len(wanted) > 0 { // no name is sold while the account is negative
+		needed = needed.Plus(ctx.Tx().MoneyOf(paid).Total().Neg().AtLeastZero())
 	}
 	isInFull := !amount.Less(asked)
 	if !isInFull && !isForOneName && ctx.Has(registry.LevelInstalments) {
@@ -200,7 +206,7 @@ func markWanted(
 		p.HasNewPayment = true
 		ctx.Tx().PutPaymentRequest(p)
 	}
-	return asked
+	return needed
 }
 
 // askedByOpenRequests returns what was last asked by those of the given requests that have open names.

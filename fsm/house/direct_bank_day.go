@@ -85,6 +85,24 @@ func repriceTimely(tx *store.ReadTx, s *spending) (repriced []*line) {
 	return repriced
 }
 
+// priceOn returns what a line costs a customer whose money reached the bank on the given day. For a restore, timely
+// money has to cover only the missed renewal.
+func priceOn(tx *store.ReadTx, l *line, day time.Time) money.Amount {
+	if l.Operation != registry.OperationRestore {
+		return l.price()
+	}
+	d, found := tx.Domain(l.Name)
+	if !found {
+		return l.price()
+	}
+	missedAt := core.MissedDeadline(tx, d)
+	if missedAt.IsZero() || day.After(tx.Calendar().Day(missedAt)) {
+		return l.price()
+	}
+	renewal, _ := askedForRenewal(tx, l)
+	return money.Min(renewal, l.price())
+}
+
 // claimOf ranks the restores that compete for timely money, and the highest rank is served first. A restore
 // that a payment has only quoted ranks above a restore that is paid in full, with its fee. So does a restore
 // whose missed renewal a payment had quoted.

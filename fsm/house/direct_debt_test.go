@@ -291,6 +291,13 @@ func TestMistakeTakesNoMoneyForAnotherNameOfItsRequest(t *testing.T) {
 			s.wantName("keep", "deleted")
 			s.paidOn(inTime, 1210, request)
 		},
+		"the bank has returned another payment": func(s shop, request string, takeBack func()) {
+			takeBack()
+			s.registers("third", 1)
+			third := s.asks("third")
+			s.reverses(third, s.paidOn("2026-12-01", 1210, third))
+			s.pays(2420, request) // the request asks for the returned payment too
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, request := sharedShop(t)
@@ -304,6 +311,16 @@ func TestMistakeTakesNoMoneyForAnotherNameOfItsRequest(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestTimelyPaymentForBothNamesPaysTheDebtAfterADeletion(t *testing.T) {
+	s, request := sharedShop(t)
+	logtest.Check(t, s.decides(`"take_back": true`))
+	s.goTo("2027-01-10", "2027-01-30", "2027-02-10")
+	s.wantName("keep", "deleted")
+	s.paidOn(inTime, 2420, request)
+	s.wantName("keep", "2028")
+	s.wantMoney(request, "0.00 0.00")
 }
 
 func TestShareByNameGoesToTheRenewalThatIsDue(t *testing.T) {
