@@ -133,7 +133,9 @@ type registration struct {
 	offers    []retailOffer
 	hasLapsed bool
 	lapsedAt  time.Time
-	failed    failedTransfer
+	// cameExpired is set while it is deleted as an import brought it, if it had expired by then.
+	cameExpired bool
+	failed      failedTransfer
 	// paidRestore is the request whose restore was paid in full when a person last acted.
 	paidRestore string
 	// retryBy is when the manual promises the next try of a paid restore that a freeze or a suspension has delayed.

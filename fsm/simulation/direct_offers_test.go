@@ -84,7 +84,7 @@ func (b *books) newOffer(e *event, d *registry.Domain, o retailOffer) {
 	if o.Years > 0 {
 		renewal = b.retailDue(e, d, "renew", o.Years, o.at)
 	}
-	isSavedByRenewal := r.hasLapsed && e.is.policyOf(d.Name).RenewalRestores
+	isSavedByRenewal := r.isSavedByRenewal(e.is.policyOf(d.Name).RenewalRestores)
 	if o.Operation == registry.OperationRestore && !isSavedByRenewal {
 		fee = b.retailDue(e, d, "restore", 0, o.at)
 	}

@@ -47,13 +47,20 @@ func (b *books) holders(e *event, t *touch) {
 	if t.effects.has(returns) {
 		isRestored := e.does == "domain_restore_report" && e.by == old.Sponsor || e.does == "domain_server_restore"
 		if e.does == "domain_renew" && e.by == old.Sponsor || e.does == "domain_server_renew" {
-			isRestored = r.hasLapsed && old.Phase == registry.PhaseRedemption && e.was.policyOf(d.Name).RenewalRestores
+			isRestored = old.Phase == registry.PhaseRedemption && r.isSavedByRenewal(e.was.policyOf(d.Name).RenewalRestores)
 		}
 		if sold := e.saleOf(d.Name); sold != nil {
-			isRestored = r.hasLapsed || b.requests[sold.Request]
+			isRestored = r.hasLapsed || r.isSavedByRenewal(e.was.policyOf(d.Name).RenewalRestores) || b.requests[sold.Request]
 		}
 		b.require(e, isRestored, holders, "%s came back", d.Name)
+		r.cameExpired = false
 	}
+}
+
+// isSavedByRenewal reports whether a plain renewal restores the deleted name. An import does not say why a name was
+// deleted, so one that had expired counts as deleted by expiry.
+func (r *registration) isSavedByRenewal(renewalRestores bool) bool {
+	return renewalRestores && (r.hasLapsed || r.cameExpired)
 }
 
 // begun writes down a new registration, if it could be made.
@@ -76,6 +83,7 @@ func (b *books) begun(e *event, d *registry.Domain) {
 		r.paidUntil = e.is.now
 	case *fsmpb.Command_DomainImport, *fsmpb.Command_ObjectImport:
 		r.importedAt, isOpened = e.is.now, e.does == "object_import"
+		r.cameExpired = d.Phase == registry.PhaseRedemption && !d.ExpiresAt.After(e.is.now)
 		r.isOnlyImported = isOpened || e.tx.FeatureLevel() >= registry.LevelOneImport
 		if d.PriceClass != "" {
 			r.agree(e.is, d.Name)
