@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"cadastre/backup/offsite"
+	"cadastre/node"
 )
 
 // A keptBackup is a way back to one moment.
@@ -35,6 +36,10 @@ func (s *story) backUpToStorage(dir string) keptBackup {
 	file, err := offsite.NewRecoveryFile(s.path("ca"))
 	s.require(err)
 	file.Storage.Destination = dir
+	file.Registry = fmt.Sprintf("[tld]\nname = 'example'\n[node.backup]\ndestination = %q\n", dir)
+	// Setup has not made these nodes. With this record, the drill takes all their settings for edits by hand.
+	record, err := json.Marshal(offsite.Applied{Registry: file.Registry})
+	s.require(err)
 	kept := s.path(offsite.RecoveryFileName)
 	s.require(file.Write(kept))
 	sending := fmt.Sprintf("[backup]\ndestination = %q\nrecipient = %q\ninterval = '1s'\n", dir, file.Recipient())
@@ -42,6 +47,7 @@ func (s *story) backUpToStorage(dir string) keptBackup {
 		usual, err := os.ReadFile(n.Config)
 		s.require(err)
 		s.require(os.WriteFile(n.Config, []byte(string(usual)+sending), 0o600))
+		s.require(os.WriteFile(filepath.Join(filepath.Dir(n.Config), node.SetupRecordFile), record, 0o600))
 		s.require(s.cluster.Upgrade(n.ID, s.program)) // which restarts it
 		s.awaitNodes()
 		s.require(os.WriteFile(n.Config, usual, 0o600))
