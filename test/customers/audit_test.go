@@ -190,6 +190,9 @@ func (s *story) auditNames() {
 		} else if d.Sponsor != "house" {
 			s.hold(isListed || n.isDeleted, "%s of %v is gone without a redemption period", text, n.holder)
 			s.note("names that left", text, n.holder, d.Sponsor)
+			if isListed { // the holder may have paid for it while their own transfer was pending
+				s.giveUp(text, n)
+			}
 			if s.backup != "" {
 				n.holderInBackup = n.holder
 			}
@@ -221,8 +224,14 @@ func (s *story) hasPaidTowards(p *person, r *request) bool {
 	if slices.ContainsFunc(p.mistakes, func(m *mistake) bool { return !m.isTakenBack && m.request == r.Reference }) {
 		return true
 	}
+	until := s.today()
+	n := s.names[r.Items[0].Name]
+	if n != nil && r.Items[0].Operation == "restore" { // a lock can keep a deleted name, and the money for it, for any time
+		until = n.expires
+	}
 	return slices.ContainsFunc(s.bank.entries, func(e *entry) bool {
-		return e.person == p && e.request != "" && (s.today().Sub(e.day) < 180*day || r.Items[0].Operation == "create") && shareName(s.requests[e.request].Items, r.Items)
+		isRecent := until.Sub(e.day) < 180*day || r.Items[0].Operation == "create"
+		return e.person == p && e.request != "" && isRecent && shareName(s.requests[e.request].Items, r.Items)
 	})
 }
 
