@@ -159,6 +159,7 @@ func (s *story) takeBack(m *mistake) {
 			other.settled += max(0, taken)
 		}
 	}
+	s.payRaisedAmounts(m.holder)
 	if debt == 0 {
 		return
 	}
@@ -170,6 +171,23 @@ func (s *story) takeBack(m *mistake) {
 	s.note("debts left", m.holder, m.request)
 	if s.chance(30) {
 		s.later(s.days(1, 30), func() { s.payDebt(m) })
+	}
+}
+
+// payRaisedAmounts has a holder answer the requests that ask for more without a stranger's money, where their own
+// payment is not booked yet. Once it is booked, readMailOfCustomers does that.
+func (s *story) payRaisedAmounts(p *person) {
+	for _, w := range p.wishes {
+		if !w.usesCredit || w.payment.state == "booked" {
+			continue
+		}
+		now, _ := s.wishFor(w.request)
+		if now == nil || len(now.items) == 0 || now.asked <= w.asked {
+			continue
+		}
+		s.addEntry(&entry{kind: "payment", person: p, amount: now.asked - w.asked, text: w.request, request: w.request})
+		s.note("pays a raised amount", p, w.request)
+		w.asked = now.asked
 	}
 }
 

@@ -16,7 +16,8 @@ type wish struct {
 	readOn time.Time
 	// payment is nil until she has paid all that was asked.
 	payment *entry
-	// usesCredit is set if less than the price was asked.
+	// asked is what the request asked for, and usesCredit is set if that was less than the price.
+	asked      amount
 	usesCredit bool
 	// isUnquoted is set if her payment has only the reference of another request.
 	isUnquoted bool
@@ -132,6 +133,7 @@ func (s *story) wishFor(reference string) (*wish, *request) {
 			w.expiry[i.Name] = known.expires
 		}
 	}
+	w.asked = r.Due
 	w.usesCredit = r.Due < priceOf(w.items)
 	return w, r
 }
