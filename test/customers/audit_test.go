@@ -263,11 +263,16 @@ func (s *story) auditWish(p *person, w *wish, i item, open []*request) (isOver b
 		s.note("unquoted money that went to another name", p, i.Name)
 		return true
 	}
+	isOpen := slices.ContainsFunc(open, func(r *request) bool { return r.Reference == w.request })
+	if isBooked && !isOpen && i.Operation != "renew" && s.hasBouncedSince(p, w.readOn) {
+		// The payment has settled what the bank took back, and the order ended before the rest came.
+		s.note("orders that ended after a returned payment", p, i.Name)
+		return true
+	}
 	s.hold(n == nil || n.holder == p, "%v has lost %s, although %s paid what %s asked", p, i.Name, w.payment.id, w.request)
 	if !isBooked {
 		return false
 	}
-	isOpen := slices.ContainsFunc(open, func(r *request) bool { return r.Reference == w.request })
 	isEarly := i.Operation == "renew" && !isDeleted && w.expiry[i.Name].After(s.today())
 	if isEarly && !isOpen && w.usesCredit && p.hadStrangersMoneyOn(w.readOn) {
 		// Only a stranger's money had lowered the amount. The name is not due, and the payment is credit for it.
@@ -283,6 +288,13 @@ func (s *story) auditWish(p *person, w *wish, i item, open []*request) (isOver b
 	isOverdue := s.today().After(w.readOn.Add(120*day)) && s.today().After(w.payment.bookedOn.Add(30*day))
 	s.hold(!isOverdue || isDeleted && hasMoneyBack, "%v has not got %s, although %s paid what %s asked", p, i.Name, w.payment.id, w.request)
 	return false
+}
+
+// hasBouncedSince reports whether staff have booked, since a day, that the bank returned a payment of a person.
+func (s *story) hasBouncedSince(p *person, since time.Time) bool {
+	return slices.ContainsFunc(s.bank.entries, func(e *entry) bool {
+		return e.person == p && e.kind == "return" && e.state == "booked" && !e.bookedOn.Before(since)
+	})
 }
 
 func (s *story) balanceOf(id string) amount {
