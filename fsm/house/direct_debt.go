@@ -50,7 +50,7 @@ func takeBackAssignment(ctx *core.Context, p *registry.PaymentRequest, reversal 
 	post(ctx, p, store.LedgerCustomerMove, store.RefundAccount, credited.Neg())
 	book(ctx, p, store.LedgerCustomerPayment, store.CustomerMoney{Credit: left.Neg()})
 	if !paidBeside(tx, p, payment).IsPositive() {
-		forgetQuotes(p)
+		forgetQuotes(ctx, p)
 	}
 }
 
@@ -224,7 +224,7 @@ func paidTowardsOpenNames(tx *store.ReadTx, p *registry.PaymentRequest, payment 
 		if l.Want < registry.WantQuoted {
 			continue
 		}
-		if l.request.Reference == p.Reference {
+		if l.request.Reference == p.Reference || isQuotedThrough(tx, l, p) {
 			ofRequest = ofRequest.Plus(l.share)
 		} else {
 			ofOthers = ofOthers.Plus(l.share)
@@ -233,21 +233,48 @@ func paidTowardsOpenNames(tx *store.ReadTx, p *registry.PaymentRequest, payment 
 	return ofOthers.Plus(money.Min(ofRequest, paidBeside(tx, p, payment)).AtLeastZero())
 }
 
-// paidBeside returns the sum of a request's payments without the given payment.
-func paidBeside(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
-	return paidTo(tx, p).Minus(payment.Amount)
+// isQuotedThrough reports whether a line of another request is quoted because of a payment to p. That is so if p had
+// the line's name, as before the name was deleted, and no payment has quoted the other request.
+func isQuotedThrough(tx *store.ReadTx, l *line, p *registry.PaymentRequest) bool {
+	hadName := slices.ContainsFunc(p.Items, func(item registry.PaymentItem) bool { return item.Name == l.Name })
+	if !hadName || l.Want != registry.WantQuoted || l.request.Reference == p.Reference {
+		return false
+	}
+	return !paidQuoting(tx, l.request).IsPositive()
 }
 
-// forgetQuotes makes the open names of a request as wanted as they were before any payment.
-func forgetQuotes(p *registry.PaymentRequest) {
+// paidQuoting returns the sum of the payments that quote a request, wherever they are booked.
+func paidQuoting(tx *store.ReadTx, p *registry.PaymentRequest) money.Amount {
+	return paidTo(tx, p).Plus(quotedWithOthers(tx, p))
+}
+
+// paidBeside is paidQuoting without the given payment.
+func paidBeside(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
+	return paidQuoting(tx, p).Minus(payment.Amount)
+}
+
+// forgetQuotes makes the open names that payments to p have quoted as wanted as they were before any payment.
+// The caller writes p.
+func forgetQuotes(ctx *core.Context, p *registry.PaymentRequest) {
+	tx := ctx.Read()
+	for n := range p.Items {
+		forgetQuote(p, &p.Items[n])
+	}
+	for _, l := range spend(tx, requestsOfAccount(tx, p)).lines {
+		if isQuotedThrough(tx, l, p) {
+			forgetQuote(l.request, l.PaymentItem)
+			checkSoon(ctx, l.request)
+		}
+	}
+}
+
+func forgetQuote(p *registry.PaymentRequest, item *registry.PaymentItem) {
 	want := registry.WantUnknown
 	if !p.EndsAt.IsZero() || p.Application != "" {
 		want = registry.WantOrdered
 	}
-	for n := range p.Items {
-		if p.Items[n].State == registry.ItemOpen {
-			p.Items[n].Want = min(p.Items[n].Want, want)
-		}
+	if item.State == registry.ItemOpen {
+		item.Want = min(item.Want, want)
 	}
 }
 

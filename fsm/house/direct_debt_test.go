@@ -323,6 +323,40 @@ func TestTimelyPaymentForBothNamesPaysTheDebtAfterADeletion(t *testing.T) {
 	s.wantMoney(request, "0.00 0.00")
 }
 
+func TestMistakeKeepsNoMoneyForADeletedNameOfItsRequest(t *testing.T) {
+	for _, paysFirst := range []bool{true, false} {
+		s := newShop(t, "one", "two")
+		s.goTo("2026-12-11")
+		request := s.requestFor("one")
+		s.goTo("2027-01-10", "2027-01-30", "2027-02-10")
+		s.wantName("one", "deleted")
+		s.registers("third", 1)
+		third := s.asks("third")
+		s.imports(arrived("2027-02-05", 500))
+		logtest.Check(t, s.decides(`"registrar": %q`, request))
+		if paysFirst {
+			s.pays(1210+7260, third)
+		}
+		logtest.Check(t, s.decides(`"take_back": true`))
+		if !paysFirst {
+			s.pays(1210+7260, third)
+		}
+
+		// The customer has quoted neither deleted name, so the rest of their payment restores one of them.
+		s.wantName("third", "2029")
+		if (s.requestFor("one") == "") == (s.requestFor("two") == "") {
+			t.Error("want one name restored, and a request for the other")
+		}
+		s.wantMoney(third, "0.00 0.00")
+		s.View(func(tx *store.ReadTx) {
+			p, _ := tx.PaymentRequest(request)
+			if p.DebtMinor != 0 {
+				t.Errorf("a debt of %d is left", p.DebtMinor)
+			}
+		})
+	}
+}
+
 func TestShareByNameGoesToTheRenewalThatIsDue(t *testing.T) {
 	for _, day := range []string{"2027-09-01", "2027-12-15"} { // before and after she is asked
 		s, request := sharedShop(t)
