@@ -264,16 +264,17 @@ func (s *story) auditWish(p *person, w *wish, i item, open []*request) (isOver b
 		return true
 	}
 	isOpen := slices.ContainsFunc(open, func(r *request) bool { return r.Reference == w.request })
-	if isBooked && !isOpen && i.Operation != "renew" && s.hasBouncedSince(p, w.readOn) {
-		// The payment has settled what the bank took back, and the order ended before the rest came.
-		s.note("orders that ended after a returned payment", p, i.Name)
+	isEarly := i.Operation == "renew" && !isDeleted && w.expiry[i.Name].After(s.today())
+	fallsShort := s.hasBouncedSince(p, w.readOn) || w.usesCredit && hasMoneyBack
+	if isBooked && !isOpen && (i.Operation != "renew" || isEarly) && fallsShort {
+		// Money that the amount had counted on is back at the customer's bank, and the order ended before the rest came.
+		s.note("orders that ended after money went back", p, i.Name)
 		return true
 	}
 	s.hold(n == nil || n.holder == p, "%v has lost %s, although %s paid what %s asked", p, i.Name, w.payment.id, w.request)
 	if !isBooked {
 		return false
 	}
-	isEarly := i.Operation == "renew" && !isDeleted && w.expiry[i.Name].After(s.today())
 	if isEarly && !isOpen && w.usesCredit && p.hadStrangersMoneyOn(w.readOn) {
 		// Only a stranger's money had lowered the amount. The name is not due, and the payment is credit for it.
 		s.note("early orders that lapsed without a stranger's money", p, i.Name)
