@@ -157,6 +157,7 @@ func (s *story) pay(p *person, reference, way string) {
 		if e.amount += r.Due; len(w.items) == 0 && len(references) == 1 { // she has not noticed that it is over
 			e.amount = s.requests[each].Due
 		} else if len(w.items) > 0 {
+			s.delayUntilAsked(r)
 			wishes, payBy = append(wishes, w), slices.MinFunc([]time.Time{cmp.Or(payBy, s.lastDay(r)), s.lastDay(r)}, time.Time.Compare)
 		}
 	}
@@ -181,6 +182,16 @@ func (s *story) pay(p *person, reference, way string) {
 		s.countSum(wishes)
 	}
 	s.followUp(e, way)
+}
+
+// delayUntilAsked keeps the bank from dating a payment before the deletions that have lowered the request to its amount.
+func (s *story) delayUntilAsked(r *request) {
+	for _, i := range r.itemsThatAre("void") {
+		n := s.names[i.Name]
+		if n != nil && !s.bank.day.IsZero() && n.deletedOn.After(s.bank.day) {
+			s.bank.day = n.deletedOn
+		}
+	}
 }
 
 // paidAtOnce returns the requests that she pays in one transfer when she gets round to one of them.
