@@ -154,9 +154,7 @@ func (s *story) pay(p *person, reference, way string) {
 			return
 		}
 		w.isUnquoted = way == "one reference" && each != e.request
-		e.amount += r.Due
-		isAlone := len(references) == 1 && way != "agency"
-		if len(w.items) == 0 && isAlone { // she has not noticed that it is over
+		if e.amount += r.Due; len(w.items) == 0 && len(references) == 1 { // she has not noticed that it is over
 			e.amount = s.requests[each].Due
 		} else if len(w.items) > 0 {
 			s.delayUntilAsked(r)

@@ -40,7 +40,11 @@ func (s *story) payAsAgency() {
 			s.pay(p, reference, "agency")
 		}
 	}
-	parts := slices.Clone(s.bank.entries[before:])
+	isOutdated := func(e *entry) bool { // such an amount would make the whole sum short, so it is sent on its own
+		w, _ := s.wishFor(e.request)
+		return w == nil || len(w.items) == 0
+	}
+	parts := slices.DeleteFunc(slices.Clone(s.bank.entries[before:]), isOutdated)
 	if len(parts) < 2 {
 		return
 	}
