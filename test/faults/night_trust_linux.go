@@ -97,10 +97,16 @@ func (n *Night) rotate(ctx context.Context) (string, error) {
 			return err
 		}
 		out, err := n.runStatusCommand(ctx, "ca", "rotate", "--dir", c.path("ca")) // it ends with what is to be done next
-		if err == nil && !strings.Contains(out, "alice") {
-			err = fmt.Errorf("the operator with the old certificate is not on the list: %s", out)
+		if err != nil {
+			return err
 		}
-		return err
+		if !strings.Contains(out, "registrar acme came to node") {
+			return fmt.Errorf("the registrar with the old certificate is not on the list: %s", out)
+		}
+		if strings.Contains(out, "alice came to node") {
+			return fmt.Errorf("the operator who has switched to a new certificate is on the list: %s", out)
+		}
+		return nil
 	})
 	if err != nil {
 		return stats, err
