@@ -294,6 +294,24 @@ func (s *story) auditDebts(p *person) map[string]amount {
 	s.hold(owed <= takenBack, "%v owes %v, and staff took back %d", p, debts, takenBack)
 	since := p.mistakes[0].madeOn
 	got := p.mistakes[0].returned + priceOf(s.unpaidSales(p, since)) + s.paidOutSince(p, since)
+	if owed > got {
+		held := s.unpaidHeldOrders(p)
+		s.note("debts for held orders", p, held)
+		got += priceOf(held)
+	}
 	s.hold(owed <= got, "%v is asked for %v, and has paid in full for all but %d of what she has got", p, debts, got)
 	return debts
+}
+
+// unpaidHeldOrders returns the orders of a person that only a lock delays, although they have not paid for them.
+// The registry keeps a stranger's money for such an order, so its debt comes before its sale.
+func (s *story) unpaidHeldOrders(p *person) (items []item) {
+	for _, r := range list[*request](s.node, "/payment-requests", "show=held&") {
+		for _, i := range r.itemsThatAre("open") {
+			if s.ownerOf(r.Reference) == p && isHeldAsPaid(r.Held, i.Name) && !s.hasPaidInFull(p, r.Reference, i) {
+				items = append(items, i)
+			}
+		}
+	}
+	return items
 }
