@@ -54,6 +54,25 @@ func TestErasureLeavesTheRecordsOfOthers(t *testing.T) {
 	w.requireSound()
 }
 
+// The clock stands still, so the time of the first note does not tell which of the two contacts it is about.
+func TestErasureLeavesTheNoteAboutAnEarlierContactWithTheID(t *testing.T) {
+	w := newJaneWorld(t, registry.MaxFeatureLevel, `@tld.json`)
+	w.createNamedContact("reg-a", "reused", "Former Holder", "")
+	w.addNote("reused", "wrote about a forged letter")
+	w.must(`reg-a contact_delete {"id": "reused"}`)
+	w.createNamedContact("reg-a", "reused", "Later Holder", "")
+	w.passDays(1)
+	w.addNote("reused", "called about a lost password")
+	var roid registry.ROID
+	w.view(func(tx *store.ReadTx) {
+		later, _ := tx.Contact("reused")
+		roid = later.ROID
+	})
+	w.erase(string(roid))
+	w.requireRowWith("wrote about a forged letter")
+	w.requireNoRowWith("called about a lost password")
+}
+
 // TestErasurePlanCountsUnrelatedQuotes has a name that no rule can tell from a common phrase.
 func TestErasurePlanCountsUnrelatedQuotes(t *testing.T) {
 	w := newJaneWorld(t, registry.MaxFeatureLevel, `@tld.json`)

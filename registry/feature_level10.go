@@ -40,3 +40,6 @@ const LevelCopyForEachName uint32 = 10
 
 // LevelTransferCodes lets a policy say whose codes open a name.
 const LevelTransferCodes uint32 = 10
+
+// LevelNoteOfOneContact keeps a note from being erased whole if two contacts had its id at the instant of the note.
+const LevelNoteOfOneContact uint32 = 10

@@ -37,6 +37,13 @@ func (tx *ReadTx) deletedContactUntil(id registry.ContactID, contact registry.RO
 	return time.Time{}
 }
 
+// wasIDOfEarlierContact reports whether the contact's id still stood for an earlier contact at the given time.
+func (s *search) wasIDOfEarlierContact(at time.Time) bool {
+	holders := s.tx.ROIDsOf(registry.KindContact, s.id.Key())
+	own := slices.Index(holders, s.roid)
+	return own > 0 && !at.After(s.tx.deletedContactUntil(s.id, holders[own-1]))
+}
+
 // isOfOtherHolder reports whether a record is about an earlier or a later contact with the same id.
 func (s *search) isOfOtherHolder(q *Quote) bool {
 	if s.level < registry.LevelOwnContactID && s.write != nil || registry.ROID(q.Subject) == s.roid {

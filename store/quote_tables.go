@@ -66,6 +66,9 @@ func (s *search) isAboutContact(note *registry.Note) bool {
 	if name != s.id.Key() {
 		return registry.ROID(note.Name) == s.roid
 	}
+	if s.level >= registry.LevelNoteOfOneContact && s.wasIDOfEarlierContact(note.At) {
+		return false
+	}
 	return !s.tx.namesOtherThanContact(note.Name) && s.tx.ContactWithID(s.id, note.At) == s.roid
 }
 
