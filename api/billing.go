@@ -134,7 +134,7 @@ func resumeInvoices(c *call, in *resumeInvoicesInput) (*Outcome, error) {
 		files[fmt.Sprintf("files[%d]", i)] = file
 	}
 	command, err := viewed(c, func(tx *store.ReadTx) (*fsmpb.Command, error) {
-		return invoice.Resume(tx.Books().LastInvoice, in.Last, files, in.Void)
+		return invoice.Resume(tx.FeatureLevel(), tx.Books().LastInvoice, in.Last, files, in.Void)
 	})
 	if err != nil {
 		return nil, err

@@ -143,7 +143,13 @@ func downloadExport(req *request) error {
 }
 
 func resumeInvoices(req *request) (*change, error) {
-	status, err := req.billingStatus()
+	var status *invoice.BillingStatus
+	var level uint32
+	err := req.view(func(tx *store.ReadTx) error {
+		status = invoice.ReadStatus(tx)
+		level = tx.FeatureLevel()
+		return nil
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -160,7 +166,7 @@ func resumeInvoices(req *request) (*change, error) {
 				return nil, err
 			}
 			void := strings.Fields(req.value("void"))
-			command, err := invoice.Resume(status.LastNumber, req.value("last"), files, void)
+			command, err := invoice.Resume(level, status.LastNumber, req.value("last"), files, void)
 			line := []string{"billing", "resume", "--last", req.value("last"), "--from", "DIR"}
 			for _, number := range void {
 				line = append(line, "--void", number)

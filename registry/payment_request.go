@@ -51,7 +51,7 @@ const (
 	WantUnknown Want = iota
 	// WantOrdered is for an item that the customer or staff have asked for.
 	WantOrdered
-	// WantQuoted is for a name whose reference a payment has quoted.
+	// WantQuoted is for a name whose reference a payment has quoted, or that is on an invoice which a restore has lost.
 	WantQuoted
 	// WantPaid is like WantQuoted, where the payment was for the whole amount that was asked.
 	WantPaid

@@ -34,7 +34,7 @@ func TestRecoveredCreditNoteKeepsItsMonth(t *testing.T) {
 	lost.CloseMonth()
 	w.Do("offline", "numbers_raise", `"floor": 1000`)
 	w.Now = lost.Now
-	command, err := invoice.Resume(1, "INV-000002", map[string][]byte{"note": lost.Documents()[1].UBL()}, nil)
+	command, err := invoice.Resume(registry.MaxFeatureLevel, 1, "INV-000002", map[string][]byte{"note": lost.Documents()[1].UBL()}, nil)
 	logtest.Check(t, err)
 	command.Actor = w.Build("operator", "tick", "").GetActor()
 	w.MustApply(command)
@@ -57,7 +57,7 @@ func resumeFrom(w *billingtest.World, lost *billingtest.World) {
 	}
 	w.Do("offline", "numbers_raise", `"floor": 1000`)
 	w.Now = lost.Now
-	command, err := invoice.Resume(0, last, files, nil)
+	command, err := invoice.Resume(registry.MaxFeatureLevel, 0, last, files, nil)
 	logtest.Check(w.T, err)
 	command.Actor = w.Build("operator", "tick", "").GetActor()
 	w.MustApply(command)

@@ -17,6 +17,9 @@ import (
 // MaxRecoveredInvoices bounds the documents in one BillingResume. More documents take several commands.
 const MaxRecoveredInvoices = 2000
 
+// maxRecoveredNames bounds the names of one recovered invoice. It is twice what a payment request can have.
+const maxRecoveredNames = 100
+
 // maxRecoveredSums allows a recovered document a different tax for each day of a month.
 const maxRecoveredSums = 31
 
@@ -445,6 +448,10 @@ func checkRecoveredInvoice(k *core.Checker, lost *fsmpb.RecoveredInvoice) {
 		isValid := registry.IsRequestReference(request) && len(lost.GetSums()) == 0 && lost.GetDueMinor() == 0
 		k.Require(isValid, "invoice", number,
 			"that of a direct customer has the reference of its payment request, one tax and nothing due")
+	}
+	k.Count("names", len(lost.GetNames()), maxRecoveredNames)
+	for _, name := range lost.GetNames() {
+		k.OptionalLine("name", name)
 	}
 	checkIssuedTax(k, lost.GetTax())
 	k.Require(len(lost.GetCurrency()) == 3 && lost.GetTax().GetCategory() != "", "invoice", number,

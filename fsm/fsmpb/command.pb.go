@@ -6222,7 +6222,9 @@ type RecoveredInvoice struct {
 	// The reference of the payment request, if the buyer is a direct customer.
 	PaymentRequest string `protobuf:"bytes,5910,opt,name=payment_request,json=paymentRequest,proto3" json:"payment_request,omitempty"`
 	// The house.SaleDigest of a direct customer's invoice.
-	SaleDigest    uint32 `protobuf:"varint,1560,opt,name=sale_digest,json=saleDigest,proto3" json:"sale_digest,omitempty"`
+	SaleDigest uint32 `protobuf:"varint,1560,opt,name=sale_digest,json=saleDigest,proto3" json:"sale_digest,omitempty"`
+	// The domain names that a direct customer's invoice has sold.
+	Names         []string `protobuf:"bytes,84,rep,name=names,proto3" json:"names,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6381,6 +6383,13 @@ func (x *RecoveredInvoice) GetSaleDigest() uint32 {
 		return x.SaleDigest
 	}
 	return 0
+}
+
+func (x *RecoveredInvoice) GetNames() []string {
+	if x != nil {
+		return x.Names
+	}
+	return nil
 }
 
 // ContactErase erases the personal data of a contact and of its copies.
@@ -26222,7 +26231,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\rBillingResume\x12\x1f\n" +
 	"\vlast_number\x18\x01 \x01(\x04R\n" +
 	"lastNumber\x12=\n" +
-	"\binvoices\x18\x02 \x03(\v2!.cadastre.fsm.v1.RecoveredInvoiceR\binvoices\"\xd0\x04\n" +
+	"\binvoices\x18\x02 \x03(\v2!.cadastre.fsm.v1.RecoveredInvoiceR\binvoices\"\xe6\x04\n" +
 	"\x10RecoveredInvoice\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\tR\x06number\x12\x1c\n" +
 	"\tregistrar\x18\x02 \x01(\tR\tregistrar\x12\x1a\n" +
@@ -26245,7 +26254,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\rexchange_rate\x18S \x01(\tR\fexchangeRate\x12(\n" +
 	"\x0fpayment_request\x18\x96. \x01(\tR\x0epaymentRequest\x12 \n" +
 	"\vsale_digest\x18\x98\f \x01(\rR\n" +
-	"saleDigest\"\x89\x01\n" +
+	"saleDigest\x12\x14\n" +
+	"\x05names\x18T \x03(\tR\x05names\"\x89\x01\n" +
 	"\fContactErase\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06former\x18\x02 \x01(\bR\x06former\x12\x12\n" +

@@ -258,6 +258,7 @@ func (Customers) Recover(ctx *core.Context, books *store.Books, invoice *store.I
 	if invoice.Corrects == "" {
 		invoice.Direct.AwaitedDigest = c.GetSaleDigest()
 		billing.AddInvoice(ctx, books, invoice)
+		quoteInvoicedNames(ctx, invoice, c.GetNames())
 		return
 	}
 
@@ -272,6 +273,31 @@ func (Customers) Recover(ctx *core.Context, books *store.Books, invoice *store.I
 	if found && correctsDirectSale && len(corrected.Direct.Items) > 0 {
 		addRefund(ctx, p, invoice.Gross().Neg())
 		checkSoon(ctx, p)
+	}
+}
+
+// quoteInvoicedNames has a recovered invoice quote its names, as a payment does. The buyer was told that these names
+// are paid, so the money that staff book again must not buy other names first.
+//
+// For example, a customer's spare 72.60 had brought back two.example for 12.10. After the restore of a backup, that
+// name is not yet deleted. The money renews it, and does not restore one.example, which costs 72.60.
+func quoteInvoicedNames(ctx *core.Context, invoice *store.Invoice, names []string) {
+	tx := ctx.Read()
+	for _, name := range names {
+		d, found := tx.Domain(registry.DomainName(name))
+		if !found {
+			continue
+		}
+		p := OpenRequestOf(tx, d)
+		if p == nil || !MayBeRepeatedAt(invoice, p.CreatedAt) {
+			continue
+		}
+		hasSameBuyer := SaleDigest(BuyerOf(tx, p).Name, names) == invoice.Direct.AwaitedDigest
+		if hasSameBuyer {
+			item := itemFor(p, d.Name)
+			item.Want = max(item.Want, registry.WantQuoted)
+			checkSoon(ctx, p)
+		}
 	}
 }
 

@@ -1,11 +1,14 @@
 package house_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/house"
 	"cadastre/query/invoice"
+	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/test/billingtest"
 	"cadastre/test/logtest"
@@ -18,7 +21,8 @@ func (s shop) resumes(lost shop) {
 }
 
 func (s shop) resumeCommand(lost shop) *fsmpb.Command {
-	resume, err := invoice.Resume(0, "INV-000002", map[string][]byte{"1": lost.document("INV-000001").UBL(), "2": lost.document("INV-000002").UBL()}, nil)
+	files := map[string][]byte{"1": lost.document("INV-000001").UBL(), "2": lost.document("INV-000002").UBL()}
+	resume, err := invoice.Resume(registry.MaxFeatureLevel, 0, "INV-000002", files, nil)
 	logtest.Check(s.T, err)
 	resume.Actor = s.Build("operator", "tick", "").GetActor()
 	return resume
@@ -53,6 +57,59 @@ func TestRestoreFindsTheInvoiceOfALostRequest(t *testing.T) {
 	s.wantRequest(request, "done due 0.00 left 4.84, 10.00+2.10, -4.00+-0.84")
 	wantWarning(false)
 	s.CloseMonth()
+}
+
+// The lost registry had deleted two.example when staff booked 72.60 too much, and these brought the name back for 12.10.
+// The restored registry has not yet deleted that name, and 72.60 are the price of the restore of one.example.
+func TestRecoveredInvoiceKeepsTheMoneyForItsNames(t *testing.T) {
+	atBackup := func() (s shop, order string) {
+		s = newShop(t, "one")
+		s.goTo("2026-01-20")
+		s.registers("two", 1)
+		s.goTo("2026-12-11", "2027-01-10", "2027-01-30", "2027-02-05")
+		return s, s.Do("operator", "billing_request", `"names": ["new.example"], "registrant": "jane"`).GetPaymentRequest()
+	}
+	lost, order := atBackup()
+	lost.goTo("2027-02-09", "2027-02-10")
+	lost.imports(arrived("2027-02-06", 2420+7260, order))
+	lost.wantName("one", "deleted")
+	lost.wantName("two", "2028")
+
+	for _, isSameBuyer := range []bool{true, false} {
+		s, order := atBackup()
+		s.Do("offline", "numbers_raise", `"floor": 1000`)
+		s.goTo("2027-02-06")
+		resume := s.resumeCommand(lost)
+		if !isSameBuyer {
+			for _, i := range resume.GetBillingResume().GetInvoices() {
+				i.SaleDigest = house.SaleDigest("Somebody else", i.GetNames())
+			}
+		}
+		s.MustApply(resume)
+		s.imports(arrived("2027-02-06", 2420+7260, order))
+		s.wantName("new", "2028")
+		if isSameBuyer {
+			s.wantName("one", "deleted")
+			s.wantName("two", "2028")
+		} else {
+			s.wantName("one", "2028")
+			s.wantName("two", "2027")
+		}
+	}
+}
+
+func TestNamesAreReadFromAnInvoiceInARightToLeftLanguage(t *testing.T) {
+	s := newShop(t, "one")
+	s.pays(1210, s.asks("one"))
+	document := s.document("INV-000001")
+	document.Language = "ar"
+	item := &registry.PaymentItem{Operation: registry.OperationRenew, Name: "one.example", Years: 1}
+	document.Lines[0].Description = invoice.ItemText(document.Locale(), item, nil)
+	recovered, err := invoice.ParseUBL(document.UBL())
+	logtest.Check(t, err)
+	if !slices.Equal(recovered.GetNames(), []string{"one.example"}) {
+		t.Errorf("the names are %+q", recovered.GetNames())
+	}
 }
 
 func TestRecoveredCreditNoteCancelsTheDebtOfAWaitingSale(t *testing.T) {
@@ -97,7 +154,7 @@ func TestRestoreIssuesNoCreditNoteTwice(t *testing.T) {
 	former, w := billingtest.Invoiced(t), billingtest.Invoiced(t)
 	former.Do("operator", "billing_book", billingtest.CreditOfAcme+`, "amount_minor": 1000`)
 	w.Do("offline", "numbers_raise", `"floor": 1000`)
-	resume, err := invoice.Resume(1, "INV-000002", map[string][]byte{"note": former.Documents()[1].UBL()}, nil)
+	resume, err := invoice.Resume(registry.MaxFeatureLevel, 1, "INV-000002", map[string][]byte{"note": former.Documents()[1].UBL()}, nil)
 	logtest.Check(t, err)
 	resume.Actor = w.Build("operator", "tick", "").GetActor()
 	w.MustApply(resume)

@@ -225,9 +225,8 @@ func TestRestoreInvoicesNoSaleTwice(t *testing.T) {
 	for _, resumesFirst := range []bool{false, true} {
 		s, _ := threeNamesDue(t)
 		s.Do("offline", "numbers_raise", `"floor": 1000`)
-		resume, err := invoice.Resume(0, "INV-000002", map[string][]byte{"1": lost.document("INV-000001").UBL(), "2": lost.document("INV-000002").UBL()}, nil)
-		logtest.Check(t, err)
-		if resume.Actor = s.Build("operator", "tick", "").GetActor(); resumesFirst {
+		resume := s.resumeCommand(lost)
+		if resumesFirst {
 			s.MustApply(resume)
 		}
 		s.pays(3000, request)

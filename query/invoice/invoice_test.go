@@ -127,10 +127,11 @@ func TestResumeFromUBLFiles(t *testing.T) {
 	w := billingtest.January(t)
 	w.Now = lost.Now
 	w.Do("offline", "numbers_raise", `"floor": 1000`)
-	if _, err := invoice.Resume(0, "INV-000008", files, nil); err == nil || !strings.Contains(err.Error(), "later number INV-000009") {
-		t.Errorf("with a file behind the last number: %v", err)
+	_, tooEarly := invoice.Resume(registry.MaxFeatureLevel, 0, "INV-000008", files, nil)
+	if tooEarly == nil || !strings.Contains(tooEarly.Error(), "later number INV-000009") {
+		t.Errorf("with a file behind the last number: %v", tooEarly)
 	}
-	command, err := invoice.Resume(0, "INV-000010", files, []string{"INV-000010"})
+	command, err := invoice.Resume(registry.MaxFeatureLevel, 0, "INV-000010", files, []string{"INV-000010"})
 	logtest.Check(t, err)
 	command.Actor = w.Build("operator", "tick", "").GetActor()
 	w.MustApply(command)

@@ -43,21 +43,17 @@ type ublTotals struct {
 	Buyer     string        `xml:"AccountingCustomerParty>Party>PartyLegalEntity>RegistrationName"`
 }
 
-// saleDigest returns the house.SaleDigest of a direct customer's invoice, and 0 for other
-// documents.
-func (u *ublTotals) saleDigest() uint32 {
-	if u.Request == "" || u.Corrects != "" {
-		return 0
-	}
-	var names []string
+// soldNames returns the domain names on a direct customer's invoice.
+func (u *ublTotals) soldNames() (names []string) {
 	for _, text := range u.Sold { // an ItemText ends with the domain name
 		name := text[strings.LastIndex(text, " ")+1:]
+		name = strings.Trim(name, "\u2068\u2069") // a right-to-left language isolates the name
 		if ascii, err := idn.ASCII(name); err == nil {
 			name = ascii
 		}
 		names = append(names, name)
 	}
-	return house.SaleDigest(u.Buyer, names)
+	return names
 }
 
 type ublSubtotal struct {
@@ -106,7 +102,11 @@ func ParseUBL(file []byte) (*fsmpb.RecoveredInvoice, error) {
 	c := &fsmpb.RecoveredInvoice{
 		Number: u.Number, Registrar: u.Registrar, Currency: u.Currency, Month: u.Start[:min(len(u.Start), len("2027-03"))], Corrects: u.Corrects,
 		IssuedAtMs: issued.UnixMilli(), TermsDays: uint32(due.Sub(issued) / (24 * time.Hour)), Tax: sums[0].GetTax(),
-		NetMinor: netMinor, TaxMinor: taxMinor, DueMinor: payableMinor, PaymentRequest: u.Request, SaleDigest: u.saleDigest(),
+		NetMinor: netMinor, TaxMinor: taxMinor, DueMinor: payableMinor, PaymentRequest: u.Request,
+	}
+	if u.Request != "" && u.Corrects == "" {
+		c.Names = u.soldNames()
+		c.SaleDigest = house.SaleDigest(u.Buyer, c.GetNames())
 	}
 	if len(sums) > 1 {
 		c.Sums = sums
@@ -129,11 +129,12 @@ func ParseUBL(file []byte) (*fsmpb.RecoveredInvoice, error) {
 }
 
 // Resume returns the command that lets a restored registry issue invoices again.
+//   - level is the feature level of the cluster.
 //   - known is the last number that the restored registry has.
 //   - last is the last number that was ever issued, or "none" if there was none.
 //   - files are UBL files by file name. Files of documents that the registry has are skipped.
 //   - void are the numbers whose documents nobody has.
-func Resume(known uint64, last string, files map[string][]byte, void []string) (*fsmpb.Command, error) {
+func Resume(level uint32, known uint64, last string, files map[string][]byte, void []string) (*fsmpb.Command, error) {
 	c := &fsmpb.BillingResume{LastNumber: registry.InvoiceSequence(last)}
 	if c.GetLastNumber() == 0 && last != "none" {
 		return nil, refuse(registry.CodeParameterSyntax, "last", last, `give the number of the last invoice or credit note that was ever issued, or "none"`)
@@ -169,6 +170,9 @@ func Resume(known uint64, last string, files map[string][]byte, void []string) (
 		}
 	}
 	for _, sequence := range slices.Sorted(maps.Keys(lost))[:min(len(lost), billing.MaxRecoveredInvoices)] {
+		if level < registry.LevelLostInvoiceQuotes {
+			lost[sequence].Names = nil
+		}
 		c.Invoices = append(c.Invoices, lost[sequence])
 	}
 	return &fsmpb.Command{Body: &fsmpb.Command_BillingResume{BillingResume: c}}, nil

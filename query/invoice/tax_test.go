@@ -82,7 +82,7 @@ func TestResumeWithSeveralRates(t *testing.T) {
 	w.Now = lost.Now.AddDate(0, 0, -1)
 	w.Do("offline", "numbers_raise", `"floor": 1000`)
 	w.Now = lost.Now
-	command, err := invoice.Resume(0, "INV-000002", files, nil)
+	command, err := invoice.Resume(registry.MaxFeatureLevel, 0, "INV-000002", files, nil)
 	logtest.Check(t, err)
 	command.Actor = w.Build("operator", "tick", "").GetActor()
 	w.MustApply(command)

@@ -53,12 +53,7 @@ func (s *story) noteLostSales(kept []document) {
 		s.lostInvoices[number] = &lostInvoice{document: d, items: items, lacksSale: true, uncharged: d.Net}
 		s.note("invoices lost", number, s.owners[d.Request], d.Total, items)
 		for _, i := range items {
-			holder := s.owners[d.Request]
-			// Spare credit may restore another of the holder's deleted names the second time.
-			isUnasked := i.Operation == "restore" && !s.hasPaidTowards(holder, &request{Reference: d.Request, Items: []item{i}})
-			if !isUnasked {
-				s.lostTerms = append(s.lostTerms, lostTerm{holder, i.Name, s.names[i.Name].expires.Year()})
-			}
+			s.lostTerms = append(s.lostTerms, lostTerm{s.owners[d.Request], i.Name, s.names[i.Name].expires.Year()})
 		}
 	}
 }

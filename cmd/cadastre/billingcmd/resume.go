@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/query/invoice"
 )
@@ -39,7 +40,11 @@ if the registry never issued an invoice.`,
 				if err != nil {
 					return err
 				}
-				command, err := invoice.Resume(status.LastNumber, last, files, void)
+				tlds, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
+				if err != nil {
+					return cli.UserError(err)
+				}
+				command, err := invoice.Resume(tlds.GetFeatureLevel(), status.LastNumber, last, files, void)
 				if err != nil {
 					return &cli.UsageError{Reason: err.Error()}
 				}
