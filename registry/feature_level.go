@@ -12,7 +12,7 @@ import "fmt"
 //	level 7  the fourth release
 //	level 8  the fifth release
 //	level 9  the sixth release
-//	level 10 not released; each of its rules gets a constant in feature_level10.go
+//	level 10 the seventh release; each of its rules has a constant in feature_level10.go
 const (
 	// MinFeatureLevel is the lowest level of a cluster that this program can take part in.
 	MinFeatureLevel uint32 = 4

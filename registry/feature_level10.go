@@ -1,6 +1,6 @@
 package registry
 
-// This file has the rules of feature level 10, which is not released. Each gets a constant: the level
+// This file has the rules of feature level 10, that of the seventh release. Each has a constant: the level
 // from which it holds.
 
 // What keeps a name from expiry.
