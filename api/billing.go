@@ -123,7 +123,7 @@ func exportMonth(c *call, in *exportMonthInput) (*File, error) {
 
 type resumeInvoicesInput struct {
 	Last   string           `json:"last" example:"INV-000212" doc:"The number of the last document that was ever issued, or none."`
-	Files  []invoice.Base64 `json:"files,omitempty" max:"250000" doc:"The UBL files of the lost documents, each in base64."`
+	Files  []invoice.Base64 `json:"files,omitempty" max:"250000" itemmax:"250000" doc:"The UBL files of the lost documents, each in base64. If they do not fit into one body, use cadastre billing resume."`
 	Void   []string         `json:"void,omitempty" doc:"Lost numbers whose documents nobody has."`
 	Reason string           `json:"reason,omitempty"`
 }

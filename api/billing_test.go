@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"bytes"
+	"encoding/base64"
 	"regexp"
 	"testing"
 	"time"
@@ -70,6 +71,11 @@ func TestStoryBillingByAPI(t *testing.T) {
 		if got := staff.call("GET "+path, "").is(200).raw; !bytes.Contains(got, []byte(want)) {
 			t.Errorf("%s lacks %q: %.300q", path, want, got)
 		}
+	}
+	file := base64.StdEncoding.EncodeToString(staff.call("GET "+a+"/invoices/"+unpaid[0]+"/ubl", "").raw)
+	refusal := staff.call("POST /v1/billing/resume", `{"last": "`+unpaid[0]+`", "files": ["`+file+`"]}`).raw
+	if !bytes.Contains(refusal, []byte("invoices are not on hold")) {
+		t.Errorf("a real invoice must be read, and refused only for lack of a restore: %s", refusal)
 	}
 	b.call("GET /v1/registrars/registrar-b/invoices/"+unpaid[0], "").is(404)
 	note := staff.call("POST "+a+"/bookings", `{"kind": "credit", "invoice": "`+unpaid[0]+`", "reason": "In error"}`).is(201).text("credit_note")

@@ -23,7 +23,7 @@ import (
 //
 // Further tags describe it, and for inputs they are checked: doc, example, format, enum (values with
 // commas between them), pattern, and max (the largest number, or the most characters or items). On
-// a list, enum and pattern are about the items.
+// a list, enum and pattern are about the items, and itemmax is the max of each item.
 
 // The places of a member.
 const (
@@ -74,6 +74,8 @@ type rules struct {
 	pattern string
 	// limit is the value of the tag max, 0 without one.
 	limit int64
+	// itemLimit is the value of the tag itemmax, which bounds each item of a list.
+	itemLimit int64
 	// needsValue refuses an empty text or list.
 	needsValue bool
 	// hasLines admits line breaks and tabs in a text.
@@ -82,9 +84,10 @@ type rules struct {
 
 func (m *member) rules() rules {
 	limit, _ := strconv.ParseInt(m.Tag.Get("max"), 10, 64) // 0 without the tag
+	itemLimit, _ := strconv.ParseInt(m.Tag.Get("itemmax"), 10, 64)
 	return rules{
 		enum:    strings.FieldsFunc(m.Tag.Get("enum"), func(r rune) bool { return r == ',' }),
-		pattern: m.Tag.Get("pattern"), limit: limit, hasLines: m.Tag.Get("lines") != "",
+		pattern: m.Tag.Get("pattern"), limit: limit, itemLimit: itemLimit, hasLines: m.Tag.Get("lines") != "",
 		// A query parameter must not be empty, because an empty filter would select everything. The
 		// exception is the cursor, which is empty for the first page.
 		needsValue: m.isRequired || m.place == inQuery && m.name != "after",
@@ -92,7 +95,7 @@ func (m *member) rules() rules {
 }
 
 func (r rules) ofItems() rules {
-	return rules{enum: r.enum, pattern: r.pattern, needsValue: true, hasLines: r.hasLines}
+	return rules{enum: r.enum, pattern: r.pattern, limit: r.itemLimit, needsValue: true, hasLines: r.hasLines}
 }
 
 // largest returns the largest value allowed for an integer of type t. JSON numbers are exact only
