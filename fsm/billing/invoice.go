@@ -17,8 +17,8 @@ import (
 // MaxRecoveredInvoices bounds the documents in one BillingResume. More documents take several commands.
 const MaxRecoveredInvoices = 2000
 
-// maxRecoveredNames bounds the names of one recovered invoice. It is twice what a payment request can have.
-const maxRecoveredNames = 100
+// maxRecoveredNames bounds the names of one recovered invoice. A payment request has at most that many.
+const maxRecoveredNames = 50
 
 // maxRecoveredSums allows a recovered document a different tax for each day of a month.
 const maxRecoveredSums = 31

@@ -9,13 +9,8 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/registry/money"
-	"cadastre/registry/policy"
 	"cadastre/store"
 )
-
-// earlyPaymentDays is how long before its expiry a name is renewed by a payment with an old
-// reference. An earlier payment is more likely a repetition of the last payment, and stays credit.
-const earlyPaymentDays = 183
 
 // post writes a ledger row that adds an amount to an account of the request's customer. It writes none for zero.
 func post(
@@ -132,9 +127,9 @@ func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted bi
 // has a debt for that name, then only that name is marked. The names count as paid if the payment has what was
 // asked, or completes their price together with the request's earlier payments.
 //
-// A payment of exactly what the quoted requests now ask is not for a name that had moved to another request by
-// the bank's day. For example, a request has two names. After one is deleted, the customer pays the 12.10 that are
-// still asked. This money renews the other name, even if the bank has it on the day of the deletion.
+// A payment of exactly what the quoted requests asked on the bank's day is not for a name that had moved to another
+// request by that day. For example, a request has two names. After one is deleted, the customer pays the 12.10
+// that are still asked. This money renews the other name, even if the bank has it on the day of the deletion.
 func markWanted(
 	ctx *core.Context, paid *registry.PaymentRequest, quoted billing.Quoted, payment *store.LedgerRow,
 ) (needed money.Amount) {
@@ -248,24 +243,11 @@ func eachPresentItem(ctx *core.Context, old *registry.PaymentRequest, fn func(*r
 			continue
 		}
 		isOfAccount := found && tx.CustomerOf(d.Registrant) == old.CustomerNumber && currencyOf(ctx, d) == old.Currency
-		if !isOfAccount {
-			continue
-		}
-		if open := OpenRequestOf(tx, d); open != nil {
-			fn(open, d.Name)
-			continue
-		}
-		payable, next := payableItem(tx, d.Name)
-		if payable != nil && payable.ExpiresAt.Before(policy.AddDays(ctx.Now(), earlyPaymentDays)) {
-			unasked.add(ctx, payable, next)
+		if isOfAccount {
+			unasked.visit(ctx, d, fn)
 		}
 	}
-	for _, group := range unasked {
-		p := offer(ctx, group.first, group.items)
-		for _, item := range p.Items {
-			fn(p, item.Name)
-		}
-	}
+	unasked.offerAll(ctx, fn)
 }
 
 // DebtDueAt returns by when a payment that was taken back is to be made again.

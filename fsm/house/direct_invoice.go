@@ -283,22 +283,29 @@ func (Customers) Recover(ctx *core.Context, books *store.Books, invoice *store.I
 // name is not yet deleted. The money renews it, and does not restore one.example, which costs 72.60.
 func quoteInvoicedNames(ctx *core.Context, invoice *store.Invoice, names []string) {
 	tx := ctx.Read()
+	quote := func(p *registry.PaymentRequest, name registry.DomainName) {
+		if MayBeRepeatedAt(invoice, p.CreatedAt) {
+			item := itemFor(p, name)
+			item.Want = max(item.Want, registry.WantQuoted)
+			checkSoon(ctx, p)
+		}
+	}
+	var unasked unaskedNames
 	for _, name := range names {
 		d, found := tx.Domain(registry.DomainName(name))
 		if !found {
 			continue
 		}
-		p := OpenRequestOf(tx, d)
-		if p == nil || !MayBeRepeatedAt(invoice, p.CreatedAt) {
+		holder, found := tx.Contact(d.Registrant)
+		if !found {
 			continue
 		}
-		hasSameBuyer := SaleDigest(BuyerOf(tx, p).Name, names) == invoice.Direct.AwaitedDigest
-		if hasSameBuyer {
-			item := itemFor(p, d.Name)
-			item.Want = max(item.Want, registry.WantQuoted)
-			checkSoon(ctx, p)
+		buyer := BuyerOf(tx, &registry.PaymentRequest{Contact: holder.ID, Customer: holder.ROID})
+		if SaleDigest(buyer.Name, names) == invoice.Direct.AwaitedDigest {
+			unasked.visit(ctx, d, quote)
 		}
 	}
+	unasked.offerAll(ctx, quote)
 }
 
 // Credit completes the credit note for a direct customer's invoice, and sets its total aside to be paid back.

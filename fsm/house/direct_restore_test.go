@@ -1,10 +1,12 @@
 package house_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
 	"cadastre/query/invoice"
@@ -14,15 +16,23 @@ import (
 	"cadastre/test/logtest"
 )
 
-// resumes ends the hold of a restore with two documents of the lost registry.
+// resumes ends the hold of a restore with the documents of the lost registry.
 func (s shop) resumes(lost shop) {
 	s.MustApply(s.resumeCommand(lost))
 	s.settle()
 }
 
 func (s shop) resumeCommand(lost shop) *fsmpb.Command {
-	files := map[string][]byte{"1": lost.document("INV-000001").UBL(), "2": lost.document("INV-000002").UBL()}
-	resume, err := invoice.Resume(registry.MaxFeatureLevel, 0, "INV-000002", files, nil)
+	var known, issued uint64
+	s.View(func(tx *store.ReadTx) { known = tx.Books().LastInvoice })
+	lost.View(func(tx *store.ReadTx) { issued = tx.Books().LastInvoice })
+	files := map[string][]byte{}
+	var last string
+	for n := range issued {
+		last = fmt.Sprintf("INV-%06d", n+1)
+		files[last] = lost.document(last).UBL()
+	}
+	resume, err := invoice.Resume(registry.MaxFeatureLevel, known, last, files, nil)
 	logtest.Check(s.T, err)
 	resume.Actor = s.Build("operator", "tick", "").GetActor()
 	return resume
@@ -96,6 +106,51 @@ func TestRecoveredInvoiceKeepsTheMoneyForItsNames(t *testing.T) {
 			s.wantName("two", "2027")
 		}
 	}
+}
+
+// Jane's credit of 12.10 has renewed two.example at her order. The backup has no request for that name.
+func TestRecoveredInvoiceQuotesANameWithoutARequest(t *testing.T) {
+	atBackup := func() shop {
+		s := newShop(t, "one")
+		s.goTo("2026-03-10")
+		s.registers("two", 1)
+		s.registers("third", 2)
+		s.goTo("2026-12-11")
+		s.pays(1210+1210, s.asks("third"))
+		s.goTo("2027-01-09")
+		return s
+	}
+	lost := atBackup()
+	lost.asks("two")
+	lost.settle()
+	s := atBackup()
+	s.Do("offline", "numbers_raise", `"floor": 1000`)
+	s.resumes(lost)
+	s.goTo("2027-01-10", "2027-01-30")
+	s.wantName("one", "deleted")
+	s.wantName("two", "2028")
+}
+
+func TestCancelledInvoiceQuotesNoNames(t *testing.T) {
+	for credit, want := range map[string]int{`"amount_minor": 999,`: 1, ``: 0} {
+		lost := newShop(t, "one")
+		lost.pays(1210, lost.asks("one"))
+		logtest.Check(t, lost.staff("billing_book", `"registrar": "house", "kind": "credit", "invoice": "INV-000001", %s "text": "Ours"`, credit))
+		names := newShop(t, "one").resumeCommand(lost).GetBillingResume().GetInvoices()[0].GetNames()
+		if len(names) != want {
+			t.Errorf("after a credit note with %q, the invoice quotes %q", credit, names)
+		}
+	}
+}
+
+func TestResumeSendsNoNamesToAClusterOfLevel9(t *testing.T) {
+	lost := newShop(t, "one")
+	lost.pays(1210, lost.asks("one"))
+	resume, err := invoice.Resume(9, 0, "INV-000001", map[string][]byte{"1": lost.document("INV-000001").UBL()}, nil)
+	logtest.Check(t, err)
+	levels, err := fsm.NewLevels()
+	logtest.Check(t, err)
+	logtest.Check(t, levels.CheckLevel(resume, 9))
 }
 
 func TestNamesAreReadFromAnInvoiceInARightToLeftLanguage(t *testing.T) {

@@ -4,8 +4,13 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/registry/money"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
+
+// earlyPaymentDays is how long before its expiry a name is renewed by a payment with an old
+// reference. An earlier payment is more likely a repetition of the last payment, and stays credit.
+const earlyPaymentDays = 183
 
 // unaskedNames groups a customer's names that need a request by their registrant, since a request goes to one contact.
 type unaskedNames []*namesOfRegistrant
@@ -13,6 +18,28 @@ type unaskedNames []*namesOfRegistrant
 type namesOfRegistrant struct {
 	first *registry.Domain
 	items []registry.PaymentItem
+}
+
+// visit calls fn with the open request for a name. A name that has none and expires soon is kept for offerAll.
+func (u *unaskedNames) visit(ctx *core.Context, d *registry.Domain, fn func(*registry.PaymentRequest, registry.DomainName)) {
+	if open := OpenRequestOf(ctx.Read(), d); open != nil {
+		fn(open, d.Name)
+		return
+	}
+	payable, next := payableItem(ctx.Read(), d.Name)
+	if payable != nil && payable.ExpiresAt.Before(policy.AddDays(ctx.Now(), earlyPaymentDays)) {
+		u.add(ctx, payable, next)
+	}
+}
+
+// offerAll makes the requests, and calls fn for each of their names.
+func (u *unaskedNames) offerAll(ctx *core.Context, fn func(*registry.PaymentRequest, registry.DomainName)) {
+	for _, group := range *u {
+		p := offer(ctx, group.first, group.items)
+		for _, item := range p.Items {
+			fn(p, item.Name)
+		}
+	}
 }
 
 // add puts the item for a name into the group of the name's registrant. Below registry.LevelRequestOfRegistrant

@@ -169,11 +169,17 @@ func Resume(level uint32, known uint64, last string, files map[string][]byte, vo
 			return nil, err
 		}
 	}
+	creditedMinor := map[string]int64{} // by the number of the invoice
+	for _, i := range lost {
+		creditedMinor[i.GetCorrects()] -= i.GetNetMinor()
+	}
 	for _, sequence := range slices.Sorted(maps.Keys(lost))[:min(len(lost), billing.MaxRecoveredInvoices)] {
-		if level < registry.LevelLostInvoiceQuotes {
-			lost[sequence].Names = nil
+		i := lost[sequence]
+		isCancelled := creditedMinor[i.GetNumber()] >= i.GetNetMinor()
+		if isCancelled || level < registry.LevelLostInvoiceQuotes { // no money is to be kept for its names
+			i.Names = nil
 		}
-		c.Invoices = append(c.Invoices, lost[sequence])
+		c.Invoices = append(c.Invoices, i)
 	}
 	return &fsmpb.Command{Body: &fsmpb.Command_BillingResume{BillingResume: c}}, nil
 }
