@@ -49,9 +49,7 @@ func takeBackAssignment(ctx *core.Context, p *registry.PaymentRequest, reversal 
 	}
 	post(ctx, p, store.LedgerCustomerMove, store.RefundAccount, credited.Neg())
 	book(ctx, p, store.LedgerCustomerPayment, store.CustomerMoney{Credit: left.Neg()})
-	if !paidBeside(tx, p, payment).IsPositive() {
-		forgetQuotes(ctx, p)
-	}
+	forgetQuotes(ctx, p, payment)
 }
 
 // DebtsWithout returns the debts that taking back a payment to p makes. It divides the spent part of the payment
@@ -253,12 +251,14 @@ func paidBeside(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.Led
 	return paidQuoting(tx, p).Minus(payment.Amount)
 }
 
-// forgetQuotes makes the open names that payments to p have quoted as wanted as they were before any payment.
-// The caller writes p.
-func forgetQuotes(ctx *core.Context, p *registry.PaymentRequest) {
+// forgetQuotes makes the open names that a wrong payment to p has quoted as wanted as they were before any payment.
+// The names of p itself stay quoted if the customer has paid towards p too. The caller writes p.
+func forgetQuotes(ctx *core.Context, p *registry.PaymentRequest, payment *store.LedgerRow) {
 	tx := ctx.Read()
-	for n := range p.Items {
-		forgetQuote(p, &p.Items[n])
+	if !paidBeside(tx, p, payment).IsPositive() {
+		for n := range p.Items {
+			forgetQuote(p, &p.Items[n])
+		}
 	}
 	for _, l := range spend(tx, requestsOfAccount(tx, p)).lines {
 		if isQuotedThrough(tx, l, p) {

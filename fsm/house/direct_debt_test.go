@@ -376,3 +376,24 @@ func TestShareByNamePaysItsDebtBesideAnOpenName(t *testing.T) {
 	s.wantName("keep", "2027")
 	s.wantRequest(request, "unpaid due 12.10 left 0.00, 10.00+2.10")
 }
+
+// Jane has paid for one of the request's two names, and has let drop.example go. Her spare credit is for keep.example.
+func TestQuoteOfADeletedNameEndsWithTheMistakeAfterAnOwnPayment(t *testing.T) {
+	s := newShop(t, "drop", "one")
+	s.imports(arrived("2026-01-10", 500))
+	s.goTo("2026-01-20")
+	s.createContact("house", "second", personData("Jane Müller", "", "other@mail.test"))
+	s.Do("house", "domain_create", `"name": "keep.example", "roid": "D", "registrant": "second", "fee": {"amount_minor": 9999}`)
+	s.registers("third", 2)
+	s.goTo("2026-12-11", "2026-12-22")
+	logtest.Check(t, s.staff("customer_join", `"from": %d, "into": %d`, s.customerOf("second"), s.customerOf("jane")))
+	request := s.requestFor("one")
+	s.pays(1210, request)
+	s.asks("one")
+	s.goTo("2027-01-10", "2027-01-20", "2027-01-30", "2027-01-31")
+	s.wantName("drop", "deleted")
+	s.assignsAndTakesBack(request, func() {})
+	s.pays(1210+1210, s.asks("third"))
+	s.goTo("2027-02-09", "2027-02-20")
+	s.wantName("keep", "2028")
+}
