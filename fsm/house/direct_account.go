@@ -139,8 +139,8 @@ func markWanted(
 	isForOneName := quoted.Name != "" && (isPart || isForDebt)
 
 	references := append([]string{paid.Reference}, quoted.References...)
-	isExact := ctx.Has(registry.LevelExactPayment) && amount == askedByOpenRequests(ctx.Read(), references)
 	bankDay := bankDayOf(ctx.Read(), payment)
+	isExact := ctx.Has(registry.LevelExactPayment) && amount == askedOn(ctx.Read(), references, bankDay)
 
 	var requests []*registry.PaymentRequest
 	var wanted []*registry.PaymentItem
@@ -204,15 +204,34 @@ func markWanted(
 	return needed
 }
 
-// askedByOpenRequests returns what was last asked by those of the given requests that have open names.
-func askedByOpenRequests(tx *store.ReadTx, references []string) (sum money.Amount) {
+// askedOn returns what the given requests asked on a day. That is what they ask for their open names, and the
+// price of the names that have moved to another request since that day.
+func askedOn(tx *store.ReadTx, references []string, day time.Time) (sum money.Amount) {
 	for _, reference := range slices.Compact(slices.Sorted(slices.Values(references))) {
 		p, found := tx.PaymentRequest(reference)
-		if found && p.Has(registry.ItemOpen) {
+		if !found {
+			continue
+		}
+		if p.Has(registry.ItemOpen) {
 			sum = sum.Plus(money.Of(p.AskedMinor))
+		}
+		for _, item := range p.Items {
+			if item.State == registry.ItemVoid && hasMovedAfter(tx, item.Name, day) {
+				sum = sum.Plus(money.Of(item.GrossMinor))
+			}
 		}
 	}
 	return sum
+}
+
+// hasMovedAfter reports whether the open request for a name was made after the given day.
+func hasMovedAfter(tx *store.ReadTx, name registry.DomainName, day time.Time) bool {
+	d, found := tx.Domain(name)
+	if !found {
+		return false
+	}
+	open := OpenRequestOf(tx, d)
+	return open != nil && tx.Calendar().Day(open.CreatedAt).After(day)
 }
 
 // paidTo returns the sum of a request's payments, less its repayments and reversals.

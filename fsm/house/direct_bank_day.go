@@ -37,8 +37,9 @@ func repriceTimely(tx *store.ReadTx, s *spending) (repriced []*line) {
 	if tx.FeatureLevel() < registry.LevelBankDay || len(s.lines) == 0 {
 		return nil
 	}
-	credit := tx.MoneyOf(s.lines[0].request).Credit
-	if !credit.IsPositive() {
+	oldest := s.lines[0].request
+	credit := tx.MoneyOf(oldest).Credit
+	if !credit.IsPositive() && len(creditRowsSince(tx, oldest, tx.Calendar().Day(oldest.CreatedAt))) == 0 {
 		return nil
 	}
 	var restores []*line
@@ -51,22 +52,23 @@ func repriceTimely(tx *store.ReadTx, s *spending) (repriced []*line) {
 	}
 	slices.SortStableFunc(restores, func(a, b *line) int { return cmp.Compare(claims[b], claims[a]) })
 	for _, l := range restores {
-		free := credit.Minus(s.keptForOthers(l))
-		if !free.IsPositive() {
-			continue
-		}
 		d, _ := tx.Domain(l.Name) // a line's name exists, since the line is for sale
 		missedAt := core.MissedDeadline(tx, d)
-		price, years := askedForRenewal(tx, l)
 		if missedAt.IsZero() || isBarredAtLevel9(tx, d) {
 			continue
 		}
-		isCheaper := price.Less(l.price())
-		if !isCheaper || free.Less(price) {
+		lastDay := tx.Calendar().Day(missedAt)
+		timely, returned := timelyCredit(tx, l.request, lastDay)
+		free := credit.Minus(s.keptForOthers(l))
+		freeOnLastDay := free.Plus(returned)
+		if !freeOnLastDay.IsPositive() {
 			continue
 		}
-		lastDay := tx.Calendar().Day(missedAt)
-		timely := credit.Minus(lateCredit(tx, l.request, lastDay))
+		price, years := askedForRenewal(tx, l)
+		isCheaper := price.Less(l.price())
+		if !isCheaper || freeOnLastDay.Less(price) {
+			continue
+		}
 		for _, other := range restores {
 			if hasTakenTimelyMoney(tx, other.PaymentItem, lastDay) {
 				timely = timely.Minus(other.price())
@@ -79,7 +81,9 @@ func repriceTimely(tx *store.ReadTx, s *spending) (repriced []*line) {
 		l.GrossMinor = price.Minor()
 		l.FeeMinor = 0
 		l.MissedAt = missedAt
-		l.Want = registry.WantPaid
+		if !free.Less(price) {
+			l.Want = registry.WantPaid
+		}
 		repriced = append(repriced, l)
 	}
 	return repriced
@@ -156,7 +160,9 @@ func (s *spending) keptForOthers(l *line) (kept money.Amount) {
 // For example, two names are deleted, and the bank had 12.10 on 20 January and 12.10 on 10 February. The first
 // payment restores one name. The second payment is too late for the other name, and stays credit.
 func hasTakenTimelyMoney(tx *store.ReadTx, item *registry.PaymentItem, day time.Time) bool {
-	isRepriced := item.FeeMinor == 0 && item.Want == registry.WantPaid && !item.MissedAt.IsZero()
+	// A restore that waits for returned money to be replaced does not count as paid.
+	isPaid := item.Want == registry.WantPaid || tx.FeatureLevel() >= registry.LevelReplacedPayment
+	isRepriced := item.FeeMinor == 0 && isPaid && !item.MissedAt.IsZero()
 	return isRepriced && !tx.Calendar().Day(item.MissedAt).After(day)
 }
 
@@ -188,15 +194,44 @@ func askedForRenewal(tx *store.ReadTx, restore *line) (price money.Amount, years
 // For example, the bank had 10.00 on 10 February and 2.10 on 20 January. Of the credit of 12.10, 10.00 are late
 // for 30 January, so the name stays deleted. Staff then book 10.00 that the bank had on 21 January. Now 12.10 are
 // timely and restore the name, and the late 10.00 stay credit.
-func lateCredit(tx *store.ReadTx, p *registry.PaymentRequest, day time.Time) (late money.Amount) {
+func lateCredit(tx *store.ReadTx, p *registry.PaymentRequest, day time.Time) money.Amount {
+	return lateIn(tx, p, creditRowsSince(tx, p, day), day)
+}
+
+// timelyCredit returns how much of the credit in a request's account the bank had by the given day. It includes
+// returned, the money that was returned or taken back since, because the customer could not replace that money in time.
+//
+// For example, a stranger's 5.00 lower the amount to 7.10, and the bank has these on 20 January. On 5 February staff
+// take the 5.00 back and book the 7.10. Then 12.10 are timely. The restore costs 12.10, of which 5.00 are due.
+func timelyCredit(tx *store.ReadTx, p *registry.PaymentRequest, day time.Time) (timely, returned money.Amount) {
 	account := store.CreditAccount(p.CustomerNumber)
+	var others []*store.LedgerRow
+	for _, row := range creditRowsSince(tx, p, day) {
+		isReturn := row.From == account && row.Kind == store.LedgerCustomerPayment
+		isBookedSince := !tx.Calendar().Day(row.At).Before(day)
+		if isReturn && isBookedSince && tx.FeatureLevel() >= registry.LevelReplacedPayment {
+			returned = returned.Plus(row.Amount)
+		} else {
+			others = append(others, row)
+		}
+	}
+	return tx.MoneyOf(p).Credit.Plus(returned).Minus(lateIn(tx, p, others, day)), returned
+}
+
+// creditRowsSince returns the rows that can have changed the credit in a request's account after the given day,
+// the newest first.
+func creditRowsSince(tx *store.ReadTx, p *registry.PaymentRequest, day time.Time) []*store.LedgerRow {
 	since := day.Add(-core.Day) // a bank further east is a day ahead
+	rows := tx.AccountRowsSince(store.CreditAccount(p.CustomerNumber), since)
+	return slices.DeleteFunc(rows, func(row *store.LedgerRow) bool { return row.Currency != p.Currency })
+}
+
+// lateIn returns what the given rows have left of the money that reached the bank after the given day.
+func lateIn(tx *store.ReadTx, p *registry.PaymentRequest, rows []*store.LedgerRow, day time.Time) (late money.Amount) {
+	account := store.CreditAccount(p.CustomerNumber)
 	// The rows come newest first. With the largest running sum, spending uses up only money that was booked before it.
 	var sum money.Amount
-	for _, row := range tx.AccountRowsSince(account, since) {
-		if row.Currency != p.Currency {
-			continue
-		}
+	for _, row := range rows {
 		switch {
 		case row.To == account && arrivalOf(tx, row).After(day):
 			sum = sum.Plus(row.Amount)

@@ -2,10 +2,12 @@ package house_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/store"
 	"cadastre/test/billingtest"
 	"cadastre/test/logtest"
 )
@@ -84,6 +86,75 @@ func TestExactPaymentIsForTheNamesThatItsRequestStillHad(t *testing.T) {
 		s.paidOn(day, 1210, request)
 		s.wantName(renewed, "2028")
 		s.wantMoney(request, "0.00 0.00")
+	}
+}
+
+func TestExactPaymentThatIsBookedAfterTheNextDeletion(t *testing.T) {
+	s := newShop(t, "one")
+	s.goTo("2026-01-15")
+	s.registers("two", 1)
+	s.goTo("2026-12-11", "2027-01-10")
+	request := s.requestFor("one")
+	s.goTo("2027-01-30", "2027-02-04", "2027-02-10")
+	s.wantName("two", "deleted")
+	s.paidOn("2027-01-30", 1210, request)
+	s.wantName("one", "deleted")
+	s.wantName("two", "2028")
+}
+
+func TestReturnOfAnotherPaymentLeavesATimelyPaymentItsDay(t *testing.T) {
+	for paidOn, want := range map[string]string{"2027-01-20": "2028", "2027-01-31": "deleted"} {
+		s := newShop(t, "keep")
+		s.registers("other", 2)
+		s.goTo("2026-12-11", "2027-01-10")
+		keep := s.requestFor("keep")
+		other := s.asks("other")
+		returned := s.paidOn("2027-01-10", 1210, other)
+		s.goTo("2027-01-30", "2027-02-05")
+		s.reverses(other, returned)
+		s.paidOn(paidOn, 1210, keep)
+		s.goTo("2027-02-08")
+		s.wantName("keep", "deleted")
+		s.paidOn("2027-02-08", 1210, other)
+		s.wantName("keep", want)
+	}
+}
+
+// A stranger's 5.00 lower the amount to 7.10, which the customer pays in time.
+func TestAmountThatAMistakeHadLoweredCostsNoFee(t *testing.T) {
+	s := newShop(t, "keep")
+	s.goTo("2026-12-11")
+	request := s.requestFor("keep")
+	s.imports(arrived("2026-12-11", 500))
+	logtest.Check(t, s.decides(`"registrar": %q`, request))
+	s.goTo("2027-01-10", "2027-01-30", "2027-02-05")
+	logtest.Check(t, s.decides(`"take_back": true`))
+	s.paidOn("2027-01-20", 710, request)
+	s.goTo("2027-02-08")
+	s.wantRequest(s.requestFor("keep"), "unpaid due 5.00 left 0.00")
+	s.paidOn("2027-02-08", 500, s.requestFor("keep"))
+	s.wantName("keep", "2028")
+}
+
+// With a stranger's 5.00, the customer's 19.20 had covered two of three names. Only these two cost no fee.
+func TestMoneyThatWasTakenBackCountsOnce(t *testing.T) {
+	s, request := expiredShop(t, "one", "two", "three")
+	s.imports(arrived("2027-01-10", 500))
+	logtest.Check(t, s.decides(`"registrar": %q`, request))
+	s.goTo("2027-01-30", "2027-02-05")
+	logtest.Check(t, s.decides(`"take_back": true`))
+	s.paidOn("2027-01-20", 1920, request)
+	s.goTo("2027-02-06")
+	s.paidOn("2027-02-06", 1, request)
+	var prices []int64
+	s.View(func(tx *store.ReadTx) {
+		for _, p := range tx.PaymentRequests(store.OpenRequests, 10) {
+			prices = append(prices, p.SumMinor(registry.ItemOpen))
+		}
+	})
+	slices.Sort(prices)
+	if !slices.Equal(prices, []int64{1210, 7260}) {
+		t.Errorf("the open requests have the prices %v", prices)
 	}
 }
 

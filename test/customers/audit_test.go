@@ -256,6 +256,9 @@ func (s *story) auditWish(p *person, w *wish, i item, open []*request) (isOver b
 	isBooked := w.payment.state == "booked"
 	isDeleted := n != nil && n.isDeleted
 	hasMoneyBack := !p.lostMoneyOn.Before(w.readOn)
+	if isDeleted && isBooked && restoreWithoutFee(open, i) != nil && p.hasLostMoneySince(w.readOn) {
+		return false // they are asked for the rest
+	}
 	if isDeleted && isBooked && i.Operation == "renew" && hasMoneyBack {
 		return true
 	}
@@ -289,6 +292,23 @@ func (s *story) auditWish(p *person, w *wish, i item, open []*request) (isOver b
 	isOverdue := s.today().After(w.readOn.Add(120*day)) && s.today().After(w.payment.bookedOn.Add(30*day))
 	s.hold(!isOverdue || isDeleted && hasMoneyBack, "%v has not got %s, although %s paid what %s asked", p, i.Name, w.payment.id, w.request)
 	return false
+}
+
+// restoreWithoutFee returns the request that asks for more money to restore a name at the price of its renewal, or nil.
+func restoreWithoutFee(open []*request, renewal item) *request {
+	for _, r := range open {
+		offered := r.Items[0]
+		isRestore := offered.Operation == "restore" && offered.Name == renewal.Name && len(r.itemsThatAre("open")) > 0
+		if renewal.Operation == "renew" && isRestore && offered.Price <= renewal.Price && r.Due > 0 {
+			return r
+		}
+	}
+	return nil
+}
+
+// hasLostMoneySince reports whether money that a person's account had on a day has been returned or taken back.
+func (p *person) hasLostMoneySince(day time.Time) bool {
+	return !p.lostMoneyOn.Before(day) || p.hadStrangersMoneyOn(day)
 }
 
 // hasBouncedSince reports whether staff have booked, since a day, that the bank returned a payment of a person.

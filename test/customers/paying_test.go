@@ -60,6 +60,7 @@ func (s *story) readMailOfCustomers() {
 			continue
 		}
 		for _, w := range p.wishes {
+			s.payRestOfRestores(p, w, open)
 			at := slices.IndexFunc(open, func(r *request) bool { return r.Reference == w.request })
 			if w.payment == nil || at < 0 || open[at].Due == 0 || len(open[at].itemsThatAre("open")) == 0 {
 				continue
@@ -71,6 +72,20 @@ func (s *story) readMailOfCustomers() {
 			})
 			s.note("pays the rest", p, w.request)
 		}
+	}
+}
+
+// payRestOfRestores has a customer who had paid a renewal in time replace the money that has left their account since.
+func (s *story) payRestOfRestores(p *person, w *wish, open []*request) {
+	for _, i := range w.items {
+		r := restoreWithoutFee(open, i)
+		if r == nil || !p.hasLostMoneySince(w.readOn) {
+			continue
+		}
+		s.onBankDay(time.Time{}, func() { // the mail came during the step
+			w.payment = s.addEntry(&entry{kind: "payment", person: p, amount: r.Due, text: r.Reference, request: r.Reference})
+		})
+		s.note("pays the rest of a restore", p, r.Reference)
 	}
 }
 
