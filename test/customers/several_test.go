@@ -48,6 +48,7 @@ func (s *story) payAsAgency() {
 	if len(parts) < 2 {
 		return
 	}
+	s.shareCredit(parts)
 	var references []string
 	for _, e := range parts {
 		e.id = parts[0].id
@@ -59,6 +60,19 @@ func (s *story) payAsAgency() {
 		parts[0].text = "domains of our clients"
 	}
 	s.note("transfers of the agency", parts[0].id, parts[0].text)
+}
+
+// shareCredit notes that all names of one client in a transfer depend on their credit if one does, since the
+// client's part of the transfer is one sum.
+func (s *story) shareCredit(parts []*entry) {
+	for _, p := range s.people[:agencyClients] {
+		wishes := slices.DeleteFunc(slices.Clone(p.wishes), func(w *wish) bool { return !slices.Contains(parts, w.payment) })
+		if slices.ContainsFunc(wishes, func(w *wish) bool { return w.usesCredit }) {
+			for _, w := range wishes {
+				w.usesCredit = true
+			}
+		}
+	}
 }
 
 // compete has two people apply for one name, and pay on two days of one statement. The first must get it.
