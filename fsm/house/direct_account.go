@@ -251,7 +251,7 @@ func unusedPayments(tx *store.ReadTx, p *registry.PaymentRequest) money.Amount {
 
 // eachPresentItem calls fn for each name of a request that its customer still holds, together with the request
 // that is open for the name now. The given request may be years old. Names that expire soon and have no open
-// request get a new request.
+// request get a new request, unless the customer still owes their last year.
 func eachPresentItem(ctx *core.Context, old *registry.PaymentRequest, fn func(*registry.PaymentRequest, registry.DomainName)) {
 	tx := ctx.Read()
 	var unasked unaskedNames
@@ -262,11 +262,21 @@ func eachPresentItem(ctx *core.Context, old *registry.PaymentRequest, fn func(*r
 			continue
 		}
 		isOfAccount := found && tx.CustomerOf(d.Registrant) == old.CustomerNumber && currencyOf(ctx, d) == old.Currency
-		if isOfAccount {
+		if !isOfAccount {
+			continue
+		}
+		paysDebtFirst := isOwedFor(old, item) && OpenRequestOf(tx, d) == nil
+		if !paysDebtFirst {
 			unasked.visit(ctx, d, fn)
 		}
 	}
 	unasked.offerAll(ctx, fn)
+}
+
+// isOwedFor reports whether the debt of a request is certainly for an item: all that was paid does not cover the item.
+func isOwedFor(p *registry.PaymentRequest, item registry.PaymentItem) bool {
+	paid := money.Of(p.SumMinor(registry.ItemDone)).Minus(money.Of(p.DebtMinor))
+	return p.DebtMinor > 0 && item.State == registry.ItemDone && paid.Less(money.Of(item.GrossMinor))
 }
 
 // DebtDueAt returns by when a payment that was taken back is to be made again.

@@ -397,3 +397,14 @@ func TestQuoteOfADeletedNameEndsWithTheMistakeAfterAnOwnPayment(t *testing.T) {
 	s.goTo("2027-02-09", "2027-02-20")
 	s.wantName("keep", "2028")
 }
+
+// The name expires in 131 days, so money with its old reference would otherwise order the next year.
+func TestDebtIsPaidBeforeAYearThatWasNotAskedFor(t *testing.T) {
+	s, drop, _ := mistakenShop(t, 1210)
+	s.assignsAndTakesBack("drop.example", func() {})
+	s.goTo("2027-09-01")
+	s.wantRequest(drop, renewalIsOwed)
+	logtest.Check(t, s.decides(`"registrar": "drop.example"`))
+	s.wantRequest(drop, renewalIsDone)
+	s.wantName("drop", "2028")
+}
