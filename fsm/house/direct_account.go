@@ -118,6 +118,9 @@ func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted bi
 	change.Credit = amount.Minus(change.Refund)
 	p.HasNewPayment = p.HasNewPayment || amount.IsPositive()
 	book(ctx, p, store.LedgerCustomerPayment, change)
+	if change.Credit.IsNegative() && ctx.Has(registry.LevelQuoteEndsWithMoney) {
+		forgetUnpaidQuotes(ctx, p, amount)
+	}
 	checkSoon(ctx, p)
 }
 

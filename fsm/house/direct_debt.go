@@ -251,33 +251,6 @@ func paidBeside(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.Led
 	return paidQuoting(tx, p).Minus(payment.Amount)
 }
 
-// forgetQuotes makes the open names that a wrong payment to p has quoted as wanted as they were before any payment.
-// The names of p itself stay quoted if the customer has paid towards p too. The caller writes p.
-func forgetQuotes(ctx *core.Context, p *registry.PaymentRequest, payment *store.LedgerRow) {
-	tx := ctx.Read()
-	if !paidBeside(tx, p, payment).IsPositive() {
-		for n := range p.Items {
-			forgetQuote(p, &p.Items[n])
-		}
-	}
-	for _, l := range spend(tx, requestsOfAccount(tx, p)).lines {
-		if isQuotedThrough(tx, l, p) {
-			forgetQuote(l.request, l.PaymentItem)
-			checkSoon(ctx, l.request)
-		}
-	}
-}
-
-func forgetQuote(p *registry.PaymentRequest, item *registry.PaymentItem) {
-	want := registry.WantUnknown
-	if !p.EndsAt.IsZero() || p.Application != "" {
-		want = registry.WantOrdered
-	}
-	if item.State == registry.ItemOpen {
-		item.Want = min(item.Want, want)
-	}
-}
-
 // payDebts pays the debts of the requests that a payment quotes. It uses only spare, the part of the payment that
 // no open name needs. It writes the requests whose debt it lowers, and returns how much it has used.
 func payDebts(ctx *core.Context, paid *registry.PaymentRequest, quoted billing.Quoted, spare money.Amount) (used money.Amount) {
