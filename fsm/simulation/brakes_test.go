@@ -43,6 +43,10 @@ func (b *books) freezes(e *event, t *touch) {
 		renewal := when(e.was.isOut && allowed("renewal after an outage", t.effects.has(term) && renewsItself), term)
 		isWaiting := t.next != nil && t.next.Statuses.Has(registry.StatusPendingCreate)
 		provisional := when(allowed("provisional expiry", e.was.isOut && isWaiting), term)
+		hasWaitedATerm := e.was.isOut && t.old.Statuses.Has(registry.StatusPendingCreate) && !t.old.ExpiresAt.After(e.is.now)
+		if t.next == nil && allowed("registration waits a whole term", hasWaitedATerm) {
+			return
+		}
 		b.require(e, !t.effects.has((ends|term)&^(renewal|provisional)) && t.old.Phase == t.next.Phase, freezes, "%s is frozen and something fell due: %v", d.Name, t.effects)
 	}
 }

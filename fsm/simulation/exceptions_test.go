@@ -96,6 +96,10 @@ var exceptions = []exception{
 		reason: "A term begins with the approval, so the expiry of a registration that still waits may move.",
 	},
 	{
+		name:   "registration waits a whole term",
+		reason: "A registration that nobody has reviewed by its expiry date lapses, and an outage does not move that date.",
+	},
+	{
 		name:   "renewal after an outage",
 		reason: "The expiry date does not move, and an automatic renewal takes nothing from anybody, so the first tick makes it.",
 		page:   "reference/backups", section: "The hold on periods",
