@@ -32,10 +32,11 @@ const subjectFields = `
 	ContactTransferRequest.id ContactTransferApprove.id ContactTransferReject.id ContactTransferCancel.id
 	OrgCreate.id,roid OrgUpdate.id OrgDelete.id OrgServerUpdate.id`
 
-// unboundFields name what the subject is to lose, or have an id that is never given out again.
+// unboundFields name what the subject is to lose, have an id that is never given out again,
+// or report what a document has said.
 const unboundFields = `
 	DomainUpdate.remove_name_servers,remove_host_attributes RegistrarUpdate.remove_tlds,remove_thin_tlds CaseRelease.names
-	Undo.actor Case.id AuthProof.roid BillingBook.invoice RecoveredInvoice.number,corrects,undoes,payment_request`
+	Undo.actor Case.id AuthProof.roid BillingBook.invoice RecoveredInvoice.number,corrects,undoes,payment_request,names`
 
 // plainFields name no object of the registry.
 const plainFields = `
