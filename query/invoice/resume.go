@@ -17,6 +17,7 @@ import (
 	"cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/registry/idn"
+	"cadastre/registry/money"
 )
 
 // ublTotals holds the fields of a UBL file that a restored registry needs to recover a document
@@ -169,13 +170,13 @@ func Resume(level uint32, known uint64, last string, files map[string][]byte, vo
 			return nil, err
 		}
 	}
-	creditedMinor := map[string]int64{} // by the number of the invoice
+	credited := map[string]money.Amount{} // by the number of the invoice
 	for _, i := range lost {
-		creditedMinor[i.GetCorrects()] -= i.GetNetMinor()
+		credited[i.GetCorrects()] = credited[i.GetCorrects()].Minus(money.Of(i.GetNetMinor()))
 	}
 	for _, sequence := range slices.Sorted(maps.Keys(lost))[:min(len(lost), billing.MaxRecoveredInvoices)] {
 		i := lost[sequence]
-		isCancelled := creditedMinor[i.GetNumber()] >= i.GetNetMinor()
+		isCancelled := !credited[i.GetNumber()].Less(money.Of(i.GetNetMinor()))
 		if isCancelled || level < registry.LevelLostInvoiceQuotes { // no money is to be kept for its names
 			i.Names = nil
 		}
