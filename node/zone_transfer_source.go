@@ -2,17 +2,45 @@ package node
 
 import (
 	"context"
+	"errors"
+	"time"
+
+	"golang.org/x/sync/singleflight"
 
 	"cadastre/dnsedge"
 	"cadastre/registry"
 	"cadastre/store"
 )
 
+// transferDiskWait bounds how long a transfer waits for the zone to reach the disk. A secondary that is refused asks
+// another node at once, whereas NSD waits two minutes for a node that does not answer.
+const transferDiskWait = 10 * time.Second
+
+var errDiskHangs = errors.New("the disk hangs or is too slow, so the zone is not yet stored")
+
 // zoneTransferSource opens published zones for transfers.
-type zoneTransferSource struct{ store *store.Store }
+type zoneTransferSource struct {
+	store *store.Store
+	// syncs lets all transfers share one call, since a call to a disk that hangs cannot be ended.
+	syncs singleflight.Group
+}
+
+// awaitDisk waits for a call of sync, but for no longer than transferDiskWait.
+func (s *zoneTransferSource) awaitDisk(sync func() error) error {
+	ended := s.syncs.DoChan("", func() (any, error) { return struct{}{}, sync() })
+	select {
+	case result := <-ended:
+		return result.Err
+	case <-time.After(transferDiskWait):
+		return errDiskHangs
+	}
+}
 
 // Snapshot calls fn with one state of the zone.
 func (s *zoneTransferSource) Snapshot(ctx context.Context, tld string, fn func(context.Context, dnsedge.Snapshot) error) error {
+	if err := s.awaitDisk(s.store.SettleZones); err != nil {
+		return err
+	}
 	name := registry.DomainName(tld)
 	return s.store.LongView(ctx, func(ctx context.Context, tx *store.ReadTx) error {
 		state := tx.ZoneState(name)
