@@ -160,9 +160,9 @@ func (s *spending) keptForOthers(l *line) (kept money.Amount) {
 // For example, two names are deleted, and the bank had 12.10 on 20 January and 12.10 on 10 February. The first
 // payment restores one name. The second payment is too late for the other name, and stays credit.
 func hasTakenTimelyMoney(tx *store.ReadTx, item *registry.PaymentItem, day time.Time) bool {
-	// A restore that waits for returned money to be replaced does not count as paid.
-	isPaid := item.Want == registry.WantPaid || tx.FeatureLevel() >= registry.LevelReplacedPayment
-	isRepriced := item.FeeMinor == 0 && isPaid && !item.MissedAt.IsZero()
+	// A restore keeps its timely money also while it waits for returned money to be replaced.
+	keepsIt := item.Want == registry.WantPaid || tx.FeatureLevel() >= registry.LevelReplacedPayment
+	isRepriced := item.FeeMinor == 0 && keepsIt && !item.MissedAt.IsZero()
 	return isRepriced && !tx.Calendar().Day(item.MissedAt).After(day)
 }
 
