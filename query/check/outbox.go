@@ -24,7 +24,12 @@ func (o *objectCheck) webhooks() {
 			o.requireRegistrar(object, w.Registrar)
 		}
 		if w.After.Compare(registry.EventPlace{Index: applied + 1}) > 0 {
-			o.problem(WrongCursor, object, "its cursor is at entry %d, but the log ends at %d, so it would skip events", w.After.Index, applied)
+			o.found(Problem{
+				Kind:    WrongCursor,
+				Object:  object,
+				Message: fmt.Sprintf("its cursor is at entry %d, but the log ends at %d, so it would skip events", w.After.Index, applied),
+				Fix:     "Give it the cursor of the last event that its receiver has: cadastre webhook set NAME --after CURSOR",
+			})
 		}
 	}
 	o.tx.EachWebhookWithLog(func(owner registry.RegistrarID, name string) bool {

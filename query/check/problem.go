@@ -71,8 +71,6 @@ func (k Kind) fix() string {
 		return "Ask the registrar to renew the name before the grace period ends, or it is deleted"
 	case InvalidDS:
 		return "Replace the DS records: cadastre case act ID redirect for a case, cadastre domain set for a domain"
-	case WrongCursor:
-		return "Give it the cursor of the last event that its receiver has: cadastre webhook set NAME --after CURSOR"
 	case WrongZone:
 		return "Change and restore a TTL in the TLD's policy (cadastre tld apply), which publishes the zone again. " +
 			"A name that is missing from the zone is published with its next update"
