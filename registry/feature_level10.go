@@ -31,6 +31,8 @@ const (
 	LevelExactPayment uint32 = 10
 	// LevelReplacedPayment asks no restore fee if timely money falls short only by what was returned after the deletion.
 	LevelReplacedPayment uint32 = 10
+	// LevelMixedSales lets a request with several names spend late money, although one of its restores was paid in time.
+	LevelMixedSales uint32 = 10
 	// LevelQuoteEndsWithMoney keeps no credit for a name whose payment was paid back or returned.
 	LevelQuoteEndsWithMoney uint32 = 10
 	// LevelLostInvoiceQuotes keeps a customer's money for the names on an invoice that a restore has lost.

@@ -259,10 +259,19 @@ func arrivalOf(tx *store.ReadTx, row *store.LedgerRow) time.Time {
 	return day
 }
 
-// isTimelySale reports whether a row pays for a restore with money that the bank had by the given day.
+// isTimelySale reports whether a row pays for restores with money that the bank had by the given day. A row does
+// not say which items of its request it pays for, so every sold item must have taken such money.
 func isTimelySale(tx *store.ReadTx, row *store.LedgerRow, day time.Time) bool {
 	p, found := tx.PaymentRequest(row.Request)
-	return found && row.Kind == store.LedgerCustomerSale && hasTakenTimelyMoney(tx, &p.Items[0], day)
+	if !found || row.Kind != store.LedgerCustomerSale {
+		return false
+	}
+	if tx.FeatureLevel() < registry.LevelMixedSales {
+		return isTimelyAtLevel9(tx, p, day)
+	}
+	isTimely := func(item registry.PaymentItem) bool { return hasTakenTimelyMoney(tx, &item, day) }
+	isOtherSale := func(item registry.PaymentItem) bool { return item.State == registry.ItemDone && !isTimely(item) }
+	return slices.ContainsFunc(p.Items, isTimely) && !slices.ContainsFunc(p.Items, isOtherSale)
 }
 
 // reopenOrder opens the items of a lapsed order again, if the bank had the payment by the order's last day, and

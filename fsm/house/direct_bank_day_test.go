@@ -164,6 +164,19 @@ func TestTimelyMoneyCountsOnce(t *testing.T) {
 	s.wantMoney(request, "12.10 0.00")
 }
 
+func TestFeeThatWasPaidLateLeavesAnotherNameItsTimelyMoney(t *testing.T) {
+	s, old := deletedShop(t, "one", "two", "three")
+	both := s.Do("operator", "billing_request", `"names": ["one.example", "two.example"]`).GetPaymentRequest()
+	s.paidOn("2027-01-20", 1210, both)
+	s.wantName("one", "2028")
+	s.paidOn("2027-02-20", 7550, both)
+	s.wantName("two", "2028")
+	s.wantName("three", "deleted")
+	s.paidOn("2027-01-21", 1210, old)
+	s.wantName("three", "2028")
+	s.wantMoney(old, "0.00 0.00")
+}
+
 func TestLateMoneyDoesNotCompleteATimelyPart(t *testing.T) {
 	s, request := deletedShop(t, "one")
 	s.paidOn("2027-02-10", 1000, request)

@@ -1,6 +1,8 @@
 package house
 
 import (
+	"time"
+
 	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
@@ -15,4 +17,9 @@ func isNoLongerBilled(tx *store.ReadTx, tld *registry.TLD, d *registry.Domain) b
 // isBarredAtLevel9 reports whether a status keeps a timely payment from lowering the price of a restore.
 func isBarredAtLevel9(tx *store.ReadTx, d *registry.Domain) bool {
 	return tx.FeatureLevel() < registry.LevelPaidNameReturns && RenewalBar(d) != ""
+}
+
+// isTimelyAtLevel9 judges all sales of a request by its first item, as the levels before registry.LevelMixedSales do.
+func isTimelyAtLevel9(tx *store.ReadTx, p *registry.PaymentRequest, day time.Time) bool {
+	return hasTakenTimelyMoney(tx, &p.Items[0], day)
 }
