@@ -143,8 +143,8 @@ func isNumberPrefix(text string) bool {
 func checkInvoiceDetails(k *core.Checker, c *fsmpb.BillingSettings) {
 	seller := c.GetSeller()
 	category := c.GetTax().GetCategory()
-	k.Require(seller.GetName() != "" && seller.GetCountry() != "", "name", seller.GetName(),
-		"invoices need the registry's name and address")
+	k.Require(seller.GetName() != "", "name", "", "invoices need the registry's name")
+	k.Require(seller.GetCountry() != "", "country", "", "invoices need the registry's address")
 	k.Require(seller.GetRegistrationNumber() != "", "registration_number", "",
 		"invoices need the number under which the registry is registered as a company or body")
 	k.Require(category != "", "tax_category", "", "give the tax category of registrars that have none of their own")

@@ -88,6 +88,7 @@ func TestMissingSettings(t *testing.T) {
 	requireMistakes(t, without(`name =|seller.tax_number|mail.from`), "r.toml:7: .*name of the TLD.*", "r.toml:29: .*tax number.*", "r.toml:45: .*mail.from.*")
 	requireMistakes(t, without(`bank_account|mail.(relay|user|password|from|operators)|portal.base_url`),
 		"r.toml:20: the site needs portal.base_url.*", "r.toml:21: .*need a bank_account.*", "r.toml:38: .*need mail.*")
+	requireMistakes(t, without(`seller.(street|city|postal_code|country)`), "r.toml:29: invoices need the registry's address.*")
 	requireMistakes(t, strings.Replace(manualsFile(t), "[{ currency = 'EUR'", "[{ currency = 'USD'", 1), "r.toml:28: .*bank_account in EUR")
 	requireMistakes(t, manualsFile(t)+"[[dns.transfer]]\nkey = 'k'\n", `r.toml:.*"dns.transfer" is a setting of the nodes: write "node.".*`)
 	requireMistakes(t, "", "r.toml: there is no node.*", "r.toml: .*name of the TLD.*")
