@@ -1,6 +1,7 @@
 package check_test
 
 import (
+	"strings"
 	"testing"
 
 	"cadastre/registry"
@@ -43,6 +44,11 @@ func TestDamageOfWebhooksTokensAndMailIsFound(t *testing.T) {
 	w.expect("missing-reference: webhook orphan of reg-z", "wrong-cursor: webhook ahead of the staff", "missing-reference: webhook sound of reg-b",
 		"missing-reference: registrar reg-b", "missing-reference: a notice of the kind expiry", "missing-reference: a notice of the kind digest",
 		"missing-reference: mail settings")
+	for _, p := range w.problems() {
+		if p.Object == "webhook ahead of the staff" && !strings.Contains(p.Fix, "cadastre webhook set") {
+			t.Errorf("the advice for a webhook's cursor is %q", p.Fix)
+		}
+	}
 }
 
 func TestWrongCountOfNoticesIsFound(t *testing.T) {
