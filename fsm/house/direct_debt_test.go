@@ -249,6 +249,12 @@ func TestShareByNameGoesToADebtOfLevel9(t *testing.T) {
 	s.assignsAndTakesBack(request, func() {})
 	s.wantMoney(request, "-12.10 0.00")
 	s.Do("operator", "feature_level_raise", `"level": %d`, registry.LevelMistakenDebt)
+	s.View(func(tx *store.ReadTx) {
+		open := tx.PaymentRequests(store.OpenRequests, 1)
+		if len(open) == 0 || open[0].Reference != request || !open[0].ShowsDebt {
+			t.Error("the debt does not head the open requests, where staff look for it after the upgrade")
+		}
+	})
 	logtest.Check(t, s.decides(`"registrar": "one.example"`))
 	s.wantRequest(request, renewalIsDone)
 	if order := s.requestFor("one"); order != "" {
