@@ -103,10 +103,9 @@ console-files: ## Copy the console's fonts and axe-core anew (needs npm), and ch
 	sha256sum -c console/testdata/copied.sha256
 
 .PHONY: freeze-level
-freeze-level: ## Keep the log's language as that of feature level LEVEL, before the next level begins.
+freeze-level: ## At a release: keep the log's language as that of its feature level, LEVEL.
 	@test -n "$(LEVEL)" || { echo "say which: make freeze-level LEVEL=5"; exit 2; }
 	protoc -I . --descriptor_set_out=fsm/levels/level$(LEVEL).binpb fsm/fsmpb/command.proto
-	@echo "Now name it in fsm/level.go and raise registry.MaxFeatureLevel."
 
 # The packages whose tests write the kept logs.
 RECORDED_TESTS = ./fsm ./fsm/model ./fsm/house ./fsm/billing ./query/invoice ./admin/bankfile ./escrow/migration

@@ -9,8 +9,12 @@ import (
 
 // LevelsWithout are levels of which the first lacks fields of messages that the log has since.
 func LevelsWithout(fields map[string]string) (*Levels, error) {
+	languages, err := earlierLanguages()
+	if err != nil {
+		return nil, err
+	}
 	var set descriptorpb.FileDescriptorSet
-	if err := proto.Unmarshal(level4, &set); err != nil {
+	if err := proto.Unmarshal(languages[0], &set); err != nil {
 		return nil, err
 	}
 	for _, file := range set.GetFile() {
@@ -20,9 +24,9 @@ func LevelsWithout(fields map[string]string) (*Levels, error) {
 			})
 		}
 	}
-	first, err := proto.Marshal(&set)
+	languages[0], err = proto.Marshal(&set)
 	if err != nil {
 		return nil, err
 	}
-	return readLevels(first, level5, level6, level7, level8, level9)
+	return readLevels(languages)
 }

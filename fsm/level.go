@@ -1,7 +1,7 @@
 package fsm
 
 import (
-	_ "embed" // for the languages of the earlier levels
+	"embed"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,37 +16,11 @@ import (
 	"cadastre/registry"
 )
 
-// level4 is the language of the log at feature level 4, of the first release: command.proto as it
-// was then, as protoc writes descriptors. `make freeze-level` writes that of the present level when
-// the next one begins.
+// frozenLanguages has the language of the log at each released feature level: command.proto as it
+// was then, as protoc writes descriptors. `make freeze-level` writes one as a step of a release.
 //
-//go:embed levels/level4.binpb
-var level4 []byte
-
-// level5 is the same for feature level 5, of the second release.
-//
-//go:embed levels/level5.binpb
-var level5 []byte
-
-// level6 is the same for feature level 6, of the third release.
-//
-//go:embed levels/level6.binpb
-var level6 []byte
-
-// level7 is the same for feature level 7, of the fourth release.
-//
-//go:embed levels/level7.binpb
-var level7 []byte
-
-// level8 is the same for feature level 8, of the fifth release.
-//
-//go:embed levels/level8.binpb
-var level8 []byte
-
-// level9 is the same for feature level 9, of the sixth release.
-//
-//go:embed levels/level9.binpb
-var level9 []byte
+//go:embed levels/*.binpb
+var frozenLanguages embed.FS
 
 // Levels tells which feature level a command needs. What is in none of the frozen
 // languages needs the level of this program.
@@ -55,9 +29,27 @@ type Levels struct {
 }
 
 // NewLevels reads the languages of the levels before the present one.
-func NewLevels() (*Levels, error) { return readLevels(level4, level5, level6, level7, level8, level9) }
+func NewLevels() (*Levels, error) {
+	languages, err := earlierLanguages()
+	if err != nil {
+		return nil, err
+	}
+	return readLevels(languages)
+}
 
-func readLevels(languages ...[]byte) (*Levels, error) {
+func earlierLanguages() ([][]byte, error) {
+	var languages [][]byte
+	for level := registry.MinFeatureLevel; level < registry.MaxFeatureLevel; level++ {
+		language, err := frozenLanguages.ReadFile(fmt.Sprintf("levels/level%d.binpb", level))
+		if err != nil {
+			return nil, fmt.Errorf("feature level %d is not frozen: %w", level, err)
+		}
+		languages = append(languages, language)
+	}
+	return languages, nil
+}
+
+func readLevels(languages [][]byte) (*Levels, error) {
 	levels := &Levels{}
 	for i, data := range languages {
 		command, err := commandDescriptor(data)

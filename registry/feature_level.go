@@ -12,12 +12,13 @@ import "fmt"
 //	level 7  the fourth release
 //	level 8  the fifth release
 //	level 9  the sixth release
-//	level 10 the seventh release; each of its rules has a constant in feature_level10.go
+//	level 10 the seventh release
+//	level 11 not released; each of its rules gets a constant in feature_level11.go
 const (
 	// MinFeatureLevel is the lowest level of a cluster that this program can take part in.
 	MinFeatureLevel uint32 = 4
 	// MaxFeatureLevel is the highest, and that of a new cluster.
-	MaxFeatureLevel uint32 = 10
+	MaxFeatureLevel uint32 = 11
 	// Level5 is that from which on the rules hold that were corrected or added since the first release.
 	Level5 uint32 = 5
 	// Level6 is that of the third release.
