@@ -35,7 +35,7 @@ func runCountry(t *testing.T, binary string) *session {
 	c := devtest.Start(t, binary, "--nodes", "1", "--clock", "2027-01-11T09:00:00Z", "-f", file)
 	s := newSession(t, binary, c)
 	s.addJoinAddresses()
-	s.steps = map[string]func(){"use-relay": s.useRelay, "pay-again": s.payAgain}
+	s.steps = map[string]func(){"use-relay": s.useRelay, "pay-again": s.payAgain, "move-portfolio": s.movePortfolio}
 	s.play(script)
 	return s
 }
@@ -74,6 +74,16 @@ func (s *session) payAgain() {
 	r := s.c.CLI("billing", "pay", s.values["request"], "--amount", "8.00", "--reference", "CARD-1")
 	if r.Code != cli.ExitPending {
 		s.t.Errorf("the payment does not wait: %+v", r)
+	}
+}
+
+// movePortfolio transfers twenty names whose holder is the contact "proxy".
+func (s *session) movePortfolio() {
+	for i := range 20 {
+		name := fmt.Sprintf("portfolio-%d.xx", i+1)
+		s.c.MustCLI("epp", "create", "domain", name, "--registrant", "proxy", "--auth", keptSecret)
+		s.c.MustCLI("epp", "-r", "registrar-b", "transfer", "request", "domain", name, "--auth", keptSecret)
+		s.c.MustCLI("epp", "transfer", "approve", "domain", name)
 	}
 }
 

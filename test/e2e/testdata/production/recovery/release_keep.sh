@@ -12,6 +12,14 @@ for n in 1 2 3; do
 done
 soon status_has '3 of 3 voters are up'
 
+# A file that is applied later is only in the copies, and not in the recovery file.
+mkdir secrets
+openssl rand -base64 32 > secrets/tsig
+echo "dns.tsig = [{ name = 'nodes.example', secret_file = 'secrets/tsig' }]" >> registry.toml
+cadastre setup -f registry.toml
+for n in 1 2 3; do ssh 10.53.0.$n cadastre setup --from - --apply < n$n.node; done
+cp secrets/tsig $kept/applied-later
+
 # One voter has a setting of its own.
 stop 2
 ssh 10.53.0.2 "sed -i '1i site = \"Vaduz\"' /etc/cadastre/node.toml; systemctl enable --now cadastre"

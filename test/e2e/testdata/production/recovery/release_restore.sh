@@ -19,6 +19,9 @@ grep -A1 'settings of node n2 do not come back' /run/world/said | grep "site = '
 ssh 10.53.0.4 apt install
 set_up n1 4
 ssh 10.53.0.4 cat /etc/cadastre/hook.key | cmp hook.key
+if [ -e $kept/applied-later ]; then
+	ssh 10.53.0.4 cat /etc/cadastre/secrets/tsig | cmp $kept/applied-later
+fi
 soon cadastre domain show kept.example
 cadastre domain show later.example
 require_erased
