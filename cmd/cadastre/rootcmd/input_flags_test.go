@@ -12,19 +12,37 @@ import (
 	"cadastre/cmd/cadastre/cli"
 )
 
-func TestASecondInputFileIsRefused(t *testing.T) {
+func TestASecondFileOfDataIsRefused(t *testing.T) {
 	for _, line := range []string{
 		"import csv --domains a --domains b",
 		"import zone z --compare-zone a --compare-zone b",
 		"tld apply -f a --file b",
-		"status --cert a --cert b",
 		"domain delete --names a --names b",
-		"restore --from a --from b",
+		"restore --erasures a --erasures b",
 	} {
 		var out strings.Builder
 		status := Run(withoutCluster(t), strings.Fields(line), strings.NewReader(""), io.Discard, &out)
 		if status != cli.ExitUsage || !strings.Contains(out.String(), `it takes one file, and already has "a"`) {
 			t.Errorf("%s: exit status %d: %s", line, status, &out)
+		}
+	}
+}
+
+func TestASecondLoginOrSettingsFileReplacesTheFirst(t *testing.T) {
+	for path, flag := range map[string]string{
+		"status": "cert", "server": "config", "import csv": "map", "setup": "file", "billing settings": "file", "restore": "from",
+	} {
+		var said strings.Builder
+		cmd, _, err := New(&cli.App{Stderr: &said}).Find(strings.Fields(path))
+		if err == nil {
+			err = cmd.ParseFlags([]string{"--" + flag, "a", "--" + flag, "b"})
+		}
+		if err != nil {
+			t.Fatalf("%s: %v", path, err)
+		}
+		want := "Warning: --" + flag + ` is given twice, so "b" replaces "a".` + "\n"
+		if got := cmd.Flag(flag).Value.String(); got != "b" || said.String() != want {
+			t.Errorf("%s takes %q, and says %q", path, got, &said)
 		}
 	}
 }
@@ -49,7 +67,7 @@ func TestEveryFlagForAFileIsKnown(t *testing.T) {
 		check := func(flag *pflag.Flag) {
 			_, isGuarded := flag.Value.(*oneFile)
 			if !isGuarded && flag.Value.Type() == "string" && mentionsFile.MatchString(flag.Usage) && !slices.Contains(others, flag.Name) {
-				t.Errorf("%s --%s: add it to inputFlags if it names a file to read, and otherwise to this test", path, flag.Name)
+				t.Errorf("%s --%s: add it to dataFlags or choiceFlags if it names a file to read, and otherwise to this test", path, flag.Name)
 			}
 		}
 		cmd.LocalFlags().VisitAll(check)

@@ -106,7 +106,7 @@ Daily work:
 	offerDryRuns(a, root)
 	offerCSV(a, root)
 	prepare(a, root)
-	refuseSecondFiles(root)
+	noticeSecondFiles(a, root)
 	groupCommands(root)
 	hideUnusedFlags(root)
 	root.SetFlagErrorFunc(blameCommandFirst)
