@@ -70,7 +70,7 @@ func (t *table) omittedColumns() (untold core.ImportColumns) {
 func (w *tableMap) takeDefault(field, value string) error {
 	probe := (&record{}).sibling(registry.KindDomain, "", roleObject)
 	if printable(value) == "" && field != "trunk_prefix" {
-		return errors.New("an empty value stands in for nothing: give one, or remove the line")
+		return idleKeyError("an empty default has no effect: give one, or remove the line")
 	}
 	switch field {
 	case "name", "city", "email":

@@ -47,7 +47,14 @@ type tableMap struct {
 	defaults map[string]string
 	// values has the translations of cells, by field and folded value.
 	values map[string]map[string]string
+	// idleKeys says which keys have no effect, and why.
+	idleKeys []string
 }
+
+// idleKeyError says why a key of the map has no effect. It is reported, and stops no import.
+type idleKeyError string
+
+func (e idleKeyError) Error() string { return string(e) }
 
 type mappedColumn struct {
 	kind           registry.ObjectKind // 0 for a mapping that applies to all files
@@ -83,8 +90,12 @@ func readTableMap(file string) (*tableMap, error) {
 			key, section = "", map[string]any{key: document[key]}
 		}
 		for _, inner := range slices.Sorted(maps.Keys(section)) {
-			if err := w.takeAll(key, inner, section[inner]); err != nil {
-				return nil, fmt.Errorf("%s: key %q: %w", file, strings.TrimPrefix(key+"."+inner, "."), err)
+			name := strings.TrimPrefix(key+"."+inner, ".")
+			err := w.takeAll(key, inner, section[inner])
+			if _, isIdle := errors.AsType[idleKeyError](err); isIdle {
+				w.idleKeys = append(w.idleKeys, fmt.Sprintf("key %q: %v", name, err))
+			} else if err != nil {
+				return nil, fmt.Errorf("%s: key %q: %w", file, name, err)
 			}
 		}
 	}
@@ -93,7 +104,7 @@ func readTableMap(file string) (*tableMap, error) {
 	}
 	_, hasTrunk := w.defaults["trunk_prefix"]
 	if w.defaults["calling_code"] == "" && (hasTrunk || w.defaults["phone_digits"] != "") {
-		return nil, fmt.Errorf("%s: trunk_prefix and phone_digits apply only to numbers that get a calling code: add calling_code under [defaults], or remove them", file)
+		w.idleKeys = append(w.idleKeys, "trunk_prefix and phone_digits have no effect without a calling code: add calling_code under [defaults], or remove them")
 	}
 	return w, nil
 }
@@ -107,21 +118,26 @@ func (w *tableMap) takeAll(section, key string, value any) error {
 		list = []any{value}
 	}
 	if len(list) == 0 && key != ignoreKey && key != "accept" && section != "status_names" {
-		return errors.New("the list is empty, so the key does nothing: give it a value, or remove it")
+		return idleKeyError("the list is empty, so the key has no effect: give it a value, or remove it")
 	}
+	var idle error
 	if len(list) > 1 && takesOneValue(section, key) {
-		return errors.New("it takes one value, and not a list: keep one")
+		list = list[len(list)-1:]
+		idle = idleKeyError("it takes one value, so only the last of the list has an effect: keep one")
 	}
 	for _, item := range list {
 		text, isText := item.(string)
 		if !isText {
 			return errors.New("the value must be a quoted string, or a list of them")
 		}
-		if err := w.take(section, key, text); err != nil {
+		err := w.take(section, key, text)
+		if _, isIdle := errors.AsType[idleKeyError](err); isIdle {
+			idle = err
+		} else if err != nil {
 			return err
 		}
 	}
-	return nil
+	return idle
 }
 
 func takesOneValue(section, key string) bool {
@@ -135,7 +151,7 @@ func (w *tableMap) take(section, key, value string) (err error) {
 	}[section]
 	switch {
 	case section == "status_names" && strings.ContainsAny(key, statusDividers):
-		return errors.New("a cell is divided at commas, semicolons and bars before it is translated: give each status a line of its own")
+		return idleKeyError("it has no effect, since a cell is first divided at commas, semicolons and bars: give each status a line of its own")
 	case section == "status_names":
 		w.statusNames[normalizeWord(key)] += " " + value
 	case section == "registrar_ids":
@@ -160,6 +176,9 @@ func (w *tableMap) take(section, key, value string) (err error) {
 		}
 	case key == ignoreKey, canMap(kind, key):
 		w.columns = append(w.columns, &mappedColumn{kind: kind, field: key, heading: value})
+	case isFieldOf(kind, key):
+		w.columns = append(w.columns, &mappedColumn{kind: kind, field: ignoreKey, heading: value})
+		return idleKeyError("these objects have no such fact, so the column is left out: list it under ignore instead")
 	default:
 		return errors.New("there is no such fact; see: cadastre import csv --help")
 	}
@@ -226,6 +245,11 @@ func hasField(kind registry.ObjectKind, field string) bool {
 		return own != "id" && hasField(registry.KindContact, own)
 	}
 	return (&record{}).sibling(kind, "", roleObject).set(field, "any")
+}
+
+// isFieldOf is like hasField, but kind 0 stands for any kind.
+func isFieldOf(kind registry.ObjectKind, field string) bool {
+	return slices.ContainsFunc(kinds, func(k registry.ObjectKind) bool { return (kind == 0 || k == kind) && hasField(k, field) })
 }
 
 // canMap reports whether a table of the kind can use a field. Kind 0 stands for any kind. hasField

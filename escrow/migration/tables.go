@@ -61,6 +61,9 @@ func (s *Tables) read(m *importer) error {
 	if err != nil {
 		return err
 	}
+	for _, text := range mapping.idleKeys {
+		m.askToDecide(nil, "%s: %s", s.Map, text)
+	}
 	mapping.encoding = cmp.Or(s.Encoding, mapping.encoding)
 	if mapping.place == nil {
 		mapping.place = time.UTC
