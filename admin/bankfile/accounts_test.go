@@ -273,13 +273,23 @@ func TestClosingDayOfATable(t *testing.T) {
 	}
 }
 
+func TestATableWithoutPaymentsOrDayRecordsNothing(t *testing.T) {
+	file, err := bankfile.Read([]byte("date,amount,text\n"), bankfile.Options{Currency: "EUR", Opening: "5", Closing: "5"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(file.Import.GetDays()) > 0 || !strings.Contains(strings.Join(file.Notes, " "), "not recorded. Give the day with --closing-day") {
+		t.Errorf("the days are %v, and the notes %q", file.Import.GetDays(), file.Notes)
+	}
+}
+
 func TestClosingDayIsRefused(t *testing.T) {
 	const empty, oneRow = "date,amount,text\n", "date,amount,text\n2027-01-05,1.00,x\n"
 	for _, test := range []struct {
 		text, want string
 		options    bankfile.Options
 	}{
-		{empty, "give it with --closing-day", bankfile.Options{Currency: "EUR", Opening: "5", Closing: "5"}},
+		{empty, "entries are missing", bankfile.Options{Currency: "EUR", Opening: "5", Closing: "6"}},
 		{empty, "give it with --currency", bankfile.Options{Opening: "5", Closing: "5", ClosingDay: monday}},
 		{empty, "needs both", bankfile.Options{Currency: "EUR", Unchecked: true, ClosingDay: monday}},
 		{"", "entries are missing", bankfile.Options{Currency: "EUR", Opening: "5", Closing: "6", ClosingDay: monday}},

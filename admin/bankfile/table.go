@@ -330,7 +330,8 @@ func (f *File) closingDay(t *table) ([]payment, error) {
 	hasBalances := o.Opening != "" && o.Closing != ""
 	switch {
 	case o.ClosingDay == "" && hasBalances && len(f.payments) == 0:
-		return nil, errors.New("the table has no payments, so nothing tells the day of its balances: give it with --closing-day")
+		f.note("Warning: the table has no payments, so nothing tells the day of its balances, and they are not recorded. Give the day with --closing-day.")
+		return nil, nil
 	case o.ClosingDay == "":
 		return nil, nil
 	case !hasBalances:
