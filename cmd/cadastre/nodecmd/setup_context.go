@@ -15,29 +15,68 @@ import (
 	"cadastre/internal/shellword"
 	"cadastre/internal/textfile"
 	"cadastre/internal/tomlfile"
+	"cadastre/registry"
 )
 
-// ownLogin returns the caller's certificate if it is for this cluster, and otherwise that of the first staff user.
-func (w *workstation) ownLogin() (name string, paths identity.Paths) {
+// errNoNodeAnswers is returned by logIn if no other login can help.
+var errNoNodeAnswers = errors.New("no node answers")
+
+// login is a staff user's certificate.
+type login struct {
+	name  string
+	paths identity.Paths
+}
+
+// firstLogin returns the login of the first staff user, which lies beside the CA.
+func (w *workstation) firstLogin() login {
+	return login{setupOperatorName, identity.PathsIn(w.path(setupOperatorDir), setupOperatorName)}
+}
+
+// ownLogin returns the caller's login if it is for this cluster, and otherwise that of the first staff user.
+func (w *workstation) ownLogin() login {
 	flags := &cli.ConnFlags{Addr: strings.Join(w.file.AdminAddresses(), ",")}
 	if _, paths, err := flags.Resolve(); err == nil {
 		creds, err := identity.LoadCredentials(paths, slog.New(slog.DiscardHandler))
 		if err == nil && creds.ClusterID() == w.ca.ClusterID() && creds.Identity().Kind == identity.KindOperator {
-			return creds.Identity().Name, paths
+			return login{creds.Identity().Name, paths}
 		}
 	}
-	return setupOperatorName, identity.PathsIn(w.path(setupOperatorDir), setupOperatorName)
+	return w.firstLogin()
 }
 
-// logIn renews the caller's certificate, which may have expired or be missing, and connects to the
-// cluster. If the renewal fails, it tries the existing certificate.
-func (w *workstation) logIn(ctx context.Context) (*cli.Client, error) {
+// withLogin does the work with the caller's login. If that cannot log in or lacks a role, it does
+// the work again with the login beside the CA. The caller closes the client that has succeeded.
+func (w *workstation) withLogin(ctx context.Context, work func(*cli.Client) error) (*cli.Client, error) {
+	try := func(as login) (_ *cli.Client, isRefused bool, _ error) {
+		client, err := w.logIn(ctx, as)
+		if err != nil {
+			return nil, !errors.Is(err, errNoNodeAnswers), err
+		}
+		if err := work(client); err != nil {
+			client.Close()
+			return nil, errors.Is(err, registry.CodeAuthorization) || errors.Is(err, registry.CodeAuthentication), err
+		}
+		return client, false, nil
+	}
+	own := w.ownLogin()
+	first := w.firstLogin()
+	client, isRefused, err := try(own)
+	if !isRefused || own == first {
+		return client, err
+	}
+	w.app.Printf("Warning: the login of %s is not enough (%s), so that of %s beside the CA is tried.\n", own.name, cli.OneLine(err), first.name)
+	client, _, err = try(first)
+	return client, err
+}
+
+// logIn renews a certificate, which may have expired or be missing, and connects to the cluster. If
+// the renewal fails, it tries the existing certificate.
+func (w *workstation) logIn(ctx context.Context, as login) (*cli.Client, error) {
 	addresses := w.file.AdminAddresses()
-	name, paths := w.ownLogin()
-	flags := &cli.ConnFlags{Addr: strings.Join(addresses, ","), CA: paths.CA, Cert: paths.Certificate, Key: paths.Key}
+	flags := &cli.ConnFlags{Addr: strings.Join(addresses, ","), CA: as.paths.CA, Cert: as.paths.Certificate, Key: as.paths.Key}
 	client, notRenewed := flags.DialRenewed(ctx, w.path(setupCADir))
 	if notRenewed == nil {
-		w.app.Printf("Renewed the login of %s.\n", name)
+		w.app.Printf("Renewed the login of %s.\n", as.name)
 		return client, nil
 	}
 	if !slices.ContainsFunc(addresses, func(address string) bool { return cluster.TryPort(ctx, address) == nil }) {
@@ -45,13 +84,13 @@ func (w *workstation) logIn(ctx context.Context) (*cli.Client, error) {
 			"Start one, and open its port 7947/tcp to this machine.\n"+
 			"Only if no node was ever set up with it, delete %s, %s and %s there to begin again.\n",
 			w.dir, w.ca.ClusterID(), setupCADir, setupOperatorDir, cli.ContextsFileName)
-		return nil, notRenewed
+		return nil, fmt.Errorf("%w: %w", errNoNodeAnswers, notRenewed)
 	}
 	client, err := flags.Dial(ctx)
 	if err != nil {
 		return nil, notRenewed
 	}
-	w.app.Printf("Warning: the login of %s was not renewed: %s.\n", name, cli.OneLine(notRenewed))
+	w.app.Printf("Warning: the login of %s was not renewed: %s.\n", as.name, cli.OneLine(notRenewed))
 	return client, nil
 }
 
@@ -62,7 +101,7 @@ func (w *workstation) completeContext() error {
 	addresses := w.file.AdminAddresses()
 	text, err := textfile.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		if _, paths := w.ownLogin(); paths != identity.PathsIn(w.path(setupOperatorDir), setupOperatorName) {
+		if w.ownLogin() != w.firstLogin() {
 			return nil // the caller's login is configured elsewhere
 		}
 		w.app.Printf("Created your context. If commands do not find it: export %s=%s\n",

@@ -194,37 +194,34 @@ func (w *workstation) writeNodeFile(n registryfile.Node, f *nodeFile) (err error
 	return f.write()
 }
 
+// clusterAnswers is what a run of "setup -f" has got from the cluster.
+type clusterAnswers struct {
+	members     []*clusterpb.Member
+	differences []string
+	advice      string
+	// tokens has a join token for each node that is no member yet.
+	tokens map[string]string
+}
+
 // complete performs every run of "setup -f" after the first. It creates what the cluster lacks, and
 // reports what differs.
 func (w *workstation) complete(ctx context.Context) error {
-	client, err := w.logIn(ctx)
+	var found clusterAnswers
+	client, err := w.withLogin(ctx, func(client *cli.Client) (err error) {
+		found, err = w.completeCluster(ctx, client)
+		return err
+	})
 	if err != nil {
 		return err
 	}
 	defer client.Close()
-	differences, err := w.file.Complete(ctx, w.app, client)
-	if err != nil {
+	if err := w.updateRecoveryFile(ctx, client, found.members); err != nil {
 		return err
 	}
-	members, err := client.Members(ctx, &clusterpb.MembersRequest{})
-	if err != nil {
-		return cli.UserError(err)
-	}
-	if err := w.updateRecoveryFile(ctx, client, members.GetMembers()); err != nil {
-		return err
-	}
-	differences = append(differences, w.memberDifferences(members.GetMembers())...)
 	var missing []registryfile.Node
 	for _, n := range w.file.Nodes {
-		f := &nodeFile{}
-		if !slices.ContainsFunc(members.GetMembers(), func(m *clusterpb.Member) bool { return m.GetId() == n.ID }) {
-			token, err := client.CreateToken(ctx, &clusterpb.CreateTokenRequest{
-				Role: uint32(registry.RoleVoter), LifetimeSeconds: int64(nodeFileLifetime / time.Second), Reason: "cadastre setup",
-			})
-			if err != nil {
-				return cli.UserError(err)
-			}
-			f.Token = token.GetToken()
+		f := &nodeFile{Token: found.tokens[n.ID]}
+		if f.Token != "" {
 			f.Peers = []string{client.Address}
 			missing = append(missing, n)
 		}
@@ -235,11 +232,35 @@ func (w *workstation) complete(ctx context.Context) error {
 	if err := w.completeContext(); err != nil {
 		return err
 	}
-	advice, err := w.file.NameServerAdvice(ctx, client)
-	if err != nil {
-		return err
+	return w.printComparison(missing, found.differences, found.advice)
+}
+
+// completeCluster does all that needs a role. It writes no file, so another login can repeat it.
+func (w *workstation) completeCluster(ctx context.Context, client *cli.Client) (found clusterAnswers, err error) {
+	if found.differences, err = w.file.Complete(ctx, w.app, client); err != nil {
+		return found, err
 	}
-	return w.printComparison(missing, differences, advice)
+	members, err := client.Members(ctx, &clusterpb.MembersRequest{})
+	if err != nil {
+		return found, cli.UserError(err)
+	}
+	found.members = members.GetMembers()
+	found.differences = append(found.differences, w.memberDifferences(found.members)...)
+	found.tokens = map[string]string{}
+	for _, n := range w.file.Nodes {
+		if slices.ContainsFunc(found.members, func(m *clusterpb.Member) bool { return m.GetId() == n.ID }) {
+			continue
+		}
+		token, err := client.CreateToken(ctx, &clusterpb.CreateTokenRequest{
+			Role: uint32(registry.RoleVoter), LifetimeSeconds: int64(nodeFileLifetime / time.Second), Reason: "cadastre setup",
+		})
+		if err != nil {
+			return found, cli.UserError(err)
+		}
+		found.tokens[n.ID] = token.GetToken()
+	}
+	found.advice, err = w.file.NameServerAdvice(ctx, client)
+	return found, err
 }
 
 func (w *workstation) memberDifferences(members []*clusterpb.Member) (differences []string) {

@@ -93,6 +93,15 @@ rm -r ~/.config/cadastre/{operator,contexts.toml}
 describe
 cadastre tld show example > /dev/null
 
+# A login that may not add a node gives way to the one beside the CA.
+cadastre person set admin --role keeper
+cadastre person set viewer --role viewer
+cadastre ca operator viewer --dir ~/.config/cadastre/ca --out viewer
+sed "1i nodes.n7 = ['10.53.0.7']" registry.toml > larger.toml
+CADASTRE_CERT=viewer/viewer.crt CADASTRE_KEY=viewer/viewer.key cadastre setup -f larger.toml 2>&1 | grep 'login of viewer is not enough'
+rm n7.node
+cadastre person set bob --role keeper
+
 # A successor needs nothing of the first administrator.
 cadastre ca operator bob --dir ~/.config/cadastre/ca --out ~/.config/cadastre/operator
 sed -i s/admin/bob/ ~/.config/cadastre/contexts.toml
