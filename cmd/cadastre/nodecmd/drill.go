@@ -11,7 +11,6 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/cmd/cadastre/registryfile"
 	"cadastre/node"
 	"cadastre/registry"
 )
@@ -25,10 +24,9 @@ func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.Con
 	}
 	began := time.Now()
 	found, err := from.find(ctx, a, *file)
+	var mistakes []string
 	if err == nil {
-		err = drillSettings(a, tempDir, file, found)
-	}
-	if err == nil {
+		mistakes = drillSettings(a, tempDir, file, found)
 		err = node.Drill(ctx, &found.Plan, tempDir)
 	}
 	if err != nil {
@@ -43,6 +41,12 @@ func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.Con
 		"Keys that have signed: " + listText(signed) + ".\n"
 	if len(inHSM) > 0 {
 		text += "Keys in an HSM, which were NOT tried: " + listText(inHSM) + ".\n"
+	}
+	for _, mistake := range mistakes {
+		text += "Warning: " + cli.Printable(mistake) + ".\n"
+	}
+	if len(mistakes) > 0 {
+		text += "Correct that in " + registryFileName + " or on the node, and apply the files of \"cadastre setup -f\" to all nodes.\n"
 	}
 	var told []string
 	switch {
@@ -66,30 +70,28 @@ func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.Con
 	return a.PrintResult(map[string]any{
 		"cluster_id": info.ClusterID, "copy": found.Copy.CopyName(), "node": info.Node, "state_at": info.StateAt,
 		"applied_index": info.AppliedIndex, "state_hash": info.StateHash, "restore_tried": true,
-		"signed_with": signed, "keys_in_hsm": inHSM, "recorded_by": cli.NonNil(told),
+		"signed_with": signed, "keys_in_hsm": inHSM, "recorded_by": cli.NonNil(told), "settings_warnings": cli.NonNil(mistakes),
 	}, text)
 }
 
-// drillSettings builds and checks the configuration files that a restore would give the nodes.
-func drillSettings(a *cli.App, tempDir string, file *offsite.RecoveryFile, found *offsite.Found) error {
-	const advice = "Correct that in " + registryFileName + " or on the node, and apply the files of \"cadastre setup -f\" to all nodes"
+// drillSettings builds the configuration files that a restore would give the nodes, and returns
+// their mistakes. These fail no drill, because the operator can correct them during a restore.
+func drillSettings(a *cli.App, tempDir string, file *offsite.RecoveryFile, found *offsite.Found) (mistakes []string) {
 	recovered, err := tryRecoveredFile(tempDir, file, found, recoveryTarget{})
-	if recovered != nil {
-		recovered.print(a)
-		recovered.printVoters(a)
-	}
-	if errors.Is(err, registryfile.ErrMistakes) {
-		return fmt.Errorf("%w. %s", err, advice)
-	}
 	if err != nil {
-		return err
+		mistakes = append(mistakes, cli.OneLine(err))
 	}
+	if recovered == nil {
+		return mistakes
+	}
+	recovered.print(a)
+	recovered.printVoters(a)
 	for _, voter := range recovered.voters {
 		if voter.mistake != nil {
-			return fmt.Errorf("a restore would leave out the edits of node %s: %w. %s", voter.id, voter.mistake, advice)
+			mistakes = append(mistakes, fmt.Sprintf("a restore would leave out the edits of node %s: %s", voter.id, cli.OneLine(voter.mistake)))
 		}
 	}
-	return nil
+	return mistakes
 }
 
 // recordDrill connects to the cluster of the caller's context and reports the drill's outcome with

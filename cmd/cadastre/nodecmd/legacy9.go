@@ -42,6 +42,10 @@ func (v *formerVoter) inferRecord(file tomlfile.Settings) error {
 	if err != nil {
 		return err
 	}
+	if v.ran["epp.host"] == nil { // the setup of 0.6.0 did not derive it
+		delete(wanted, "epp.host")
+	}
+	v.inferNAT(wanted, n.Addresses[0])
 	for key := range wanted.With(v.ran) {
 		if isDecidedAnew(key) {
 			wanted[key] = v.ran[key]
@@ -49,6 +53,21 @@ func (v *formerVoter) inferRecord(file tomlfile.Settings) error {
 	}
 	v.applied = &offsite.Applied{Settings: formatSettings(applyEdits(nil, wanted))}
 	return nil
+}
+
+// inferNAT changes the settings as setup did on a machine behind NAT, whose gossip listens at its
+// private address.
+func (v *formerVoter) inferNAT(wanted tomlfile.Settings, public netip.Addr) {
+	private := addressesIn(v.ran["gossip.listen"])
+	if len(private) == 0 || private[0].IsUnspecified() || v.ran["dns.advertise"] == nil {
+		return
+	}
+	listenBehindNAT(wanted, func(address netip.Addr) netip.Addr {
+		if address == public {
+			return private[0]
+		}
+		return address
+	})
 }
 
 // takeAgreedSettings puts the edits that all voters share into [node], and notes the keys in which they differ.

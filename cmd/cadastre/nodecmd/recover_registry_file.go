@@ -1,7 +1,6 @@
 package nodecmd
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -17,11 +16,9 @@ import (
 	"cadastre/backup/storage"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/registryfile"
-	"cadastre/internal/durable"
 	"cadastre/internal/tempdir"
 	"cadastre/internal/textfile"
 	"cadastre/internal/tomlfile"
-	"cadastre/node"
 )
 
 const (
@@ -30,8 +27,6 @@ const (
 	// formerSuffix is appended to the name of the saved original of registry.toml, which still has
 	// its comments.
 	formerSuffix = ".before-recovery"
-	// absoluteFilesDir is the directory for the files that a node had under an absolute path.
-	absoluteFilesDir = "node-files"
 )
 
 // recoveredFile is the registry.toml with which a registry is restored, together with its
@@ -47,6 +42,12 @@ type recoveredFile struct {
 
 	settings    tomlfile.Settings
 	attachments map[string][]byte
+	// appliedHashes are those of the attachments that were last applied, if the copies tell.
+	appliedHashes map[string]string
+	// hidden are the files and directories that come back below nodeFilesDir because of a dot.
+	hidden []string
+	// gone are the addresses of old machines that no node has any more.
+	gone []netip.Addr
 	// copied are the settings that the registry had according to its backups. They differ from
 	// settings only if the file is local.
 	copied tomlfile.Settings
@@ -66,14 +67,16 @@ type recoveryTarget struct {
 // already in dir takes precedence over the settings in the backups. found may be nil.
 func recoverRegistryFile(dir string, file *offsite.RecoveryFile, found *offsite.Found, target recoveryTarget) (*recoveredFile, error) {
 	r := &recoveredFile{dir: dir, target: target, text: file.Registry, origin: "in the recovery file", attachments: map[string][]byte{}}
+	r.appliedHashes = map[string]string{}
 	maps.Copy(r.attachments, file.Attachments)
 	if err := r.takeCopies(found); err != nil {
 		return nil, err
 	}
+	r.moveHiddenFiles(file.Attachments)
+	r.copied = maps.Clone(r.settings)
 	if err := r.takeLocal(); err != nil {
 		return nil, err
 	}
-	r.refuseHiddenFiles(file.Attachments)
 	if err := r.moveNodes(); err != nil {
 		return nil, &cli.UsageError{Reason: "--nodes: " + err.Error()}
 	}
@@ -129,13 +132,12 @@ func (r *recoveredFile) takeCopies(found *offsite.Found) (err error) {
 	delete(r.settings, "billing.logo")
 	delete(r.settings, "billing.text_dir")
 	if found != nil {
-		registryfile.AdoptMembers(r.settings, found.Newest.Members)
+		r.adoptMembers(found.Newest.Members)
 	}
 	if err := r.inferRecords(applied == nil); err != nil {
 		return err
 	}
 	r.takeAbsoluteFiles()
-	r.copied = maps.Clone(r.settings)
 	return nil
 }
 
@@ -148,41 +150,6 @@ func lastApplied(voters []*formerVoter) (last *offsite.Applied) {
 		}
 	}
 	return last
-}
-
-// takeAppliedFiles takes each attachment from a voter that has not edited it. If there is no such
-// voter, the version in the recovery file is kept. If that is missing too, an edited version is
-// taken.
-func (r *recoveredFile) takeAppliedFiles(applied *offsite.Applied) {
-	maps.DeleteFunc(r.attachments, func(name string, _ []byte) bool { return applied.Files[name] == "" })
-	for name, hash := range applied.Files {
-		for _, voter := range r.voters {
-			content, hasFile := voter.files[name]
-			_, isTaken := r.attachments[name]
-			if hasFile && (!isTaken || contentHash(content) == hash) {
-				r.attachments[name] = content
-			}
-		}
-	}
-}
-
-// takeAbsoluteFiles turns the files that the settings name by an absolute path into attachments,
-// since the new machines do not have them.
-func (r *recoveredFile) takeAbsoluteFiles() {
-	if r.target.workstationOnly {
-		return
-	}
-	for _, voter := range r.voters {
-		for key, value := range r.settings.Table("node") {
-			renamed, names := withAttachmentNames(key, value, voter.files)
-			r.settings["node."+key] = renamed
-			for _, name := range names {
-				if filepath.IsAbs(name) {
-					r.attachments[attachmentName(name)] = voter.files[name]
-				}
-			}
-		}
-	}
 }
 
 // takeLocal switches to the registry.toml in dir, if there is one, and notes which node settings it
@@ -204,45 +171,10 @@ func (r *recoveredFile) takeLocal() error {
 	}
 	r.settings = maps.Clone(r.before)
 	r.takeAbsoluteFiles()
+	r.renameHiddenFiles()
 	for _, key := range r.copied.With(r.settings).Keys() {
 		if (key == "epp_host" || strings.HasPrefix(key, "node.")) && r.overrides(key) {
 			r.notes = append(r.notes, fmt.Sprintf("the registry had %s, which this file changes", settingText(key, r.copied[key])))
-		}
-	}
-	return nil
-}
-
-// refuseHiddenFiles drops attachments from nodes whose path has a part that begins with a dot. This
-// keeps a node from planting a file such as .ssh/config on the workstation.
-func (r *recoveredFile) refuseHiddenFiles(ofRecoveryFile map[string][]byte) {
-	for _, name := range slices.Sorted(maps.Keys(r.attachments)) {
-		_, isKnown := ofRecoveryFile[name]
-		if !isKnown && !isWithin(name, absoluteFilesDir) && strings.Contains("/"+name, "/.") {
-			delete(r.attachments, name)
-			r.notes = append(r.notes, "the file "+name+" is not written, since a node may not choose a name that begins with a dot")
-		}
-	}
-}
-
-// moveNodes applies --nodes, and removes from the table [node] the addresses that no node has any
-// more.
-func (r *recoveredFile) moveNodes() error {
-	if r.target.nodes == "" {
-		return nil
-	}
-	before := registryfile.AddressesIn(r.settings)
-	if err := registryfile.MoveNodes(r.settings, r.target.nodes); err != nil {
-		return err
-	}
-	after := registryfile.AddressesIn(r.settings)
-	isGone := func(address netip.Addr) bool {
-		return slices.Contains(before, address) && !slices.Contains(after, address)
-	}
-	for key, value := range r.settings.Table("node") {
-		kept, dropped := withoutAddresses(key, value, isGone)
-		if dropped != "" {
-			r.settings = applyEdits(r.settings, tomlfile.Settings{"node." + key: kept})
-			r.copied = applyEdits(r.copied, tomlfile.Settings{"node." + key: kept})
 		}
 	}
 	return nil
@@ -253,12 +185,6 @@ func (r *recoveredFile) overrides(key string) bool {
 	return settingText(key, r.settings[key]) != settingText(key, r.copied[key])
 }
 
-// overridesFile reports whether the directory has an attachment with other content than the registry had.
-func (r *recoveredFile) overridesFile(name string) bool {
-	local, err := os.ReadFile(r.path(name))
-	return err == nil && !slices.Equal(local, r.attachments[name])
-}
-
 // settingText formats a setting for a message. A nil value means that the key is not set.
 func settingText(key string, value any) string {
 	if value == nil {
@@ -267,57 +193,15 @@ func settingText(key string, value any) string {
 	return key + " = " + tomlfile.Format(value)
 }
 
-func attachmentName(path string) string {
-	if filepath.IsAbs(path) {
-		return filepath.Join(absoluteFilesDir, path)
-	}
-	return path
-}
-
-// withAttachmentNames returns a copy of a setting's value in which the absolute paths of the given
-// files, and of their directories, are replaced by their attachment names. It also returns the
-// files that the value names.
-func withAttachmentNames(key string, value any, files map[string][]byte) (renamed any, names []string) {
-	if node.KeepsFilesOf(key) {
-		return value, nil
-	}
-	rename := func(inner any) any {
-		inner, found := withAttachmentNames(key, inner, files)
-		names = append(names, found...)
-		return inner
-	}
-	switch value := value.(type) {
-	case []any:
-		list := make([]any, len(value))
-		for i := range value {
-			list[i] = rename(value[i])
-		}
-		return list, names
-	case map[string]any:
-		table := map[string]any{}
-		for inner := range value {
-			table[inner] = rename(value[inner])
-		}
-		return table, names
-	case string:
-		for name := range files {
-			if isWithin(name, value) {
-				names = append(names, name)
-			}
-		}
-		if len(names) > 0 {
-			return attachmentName(value), names
-		}
-	}
-	return value, nil
-}
-
 // keepStorage makes the new nodes send their backups to the storage that the recovery file names,
 // whatever an older registry.toml or a node says.
 func (r *recoveredFile) keepStorage(to storage.Config) error {
-	const loginKey, hostKey = "node.backup.login_file", "node.backup.host_key"
+	const hostKey = "node.backup.host_key"
 	name, _ := r.settings[loginKey].(string)
-	name = cmp.Or(name, "backup-login")
+	if !filepath.IsLocal(name) {
+		name = "backup-login"
+	}
+	delete(r.settings, "node.backup.destination_removed")
 	delete(r.settings, loginKey)
 	delete(r.settings, hostKey)
 	r.settings["node.backup.destination"] = to.Destination
@@ -329,6 +213,7 @@ func (r *recoveredFile) keepStorage(to storage.Config) error {
 	}
 	r.settings[loginKey] = name
 	r.attachments[filepath.Clean(name)] = []byte(to.Login)
+	delete(r.appliedHashes, filepath.Clean(name))
 	if present, err := textfile.ReadFile(r.path(name)); err == nil && present != to.Login {
 		return fmt.Errorf("%s here has another login than the recovery file: move it away, or name it with --storage-login", name)
 	}
@@ -347,13 +232,17 @@ func (r *recoveredFile) changes() (lines []string) {
 	return lines
 }
 
-// missingAttachments returns the names of the attachments that the working directory lacks. Only
-// these are written.
-func (r *recoveredFile) missingAttachments() []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.attachments)), func(name string) bool {
-		_, err := os.Lstat(r.path(name))
-		return err == nil
-	})
+// warnings lists the files and settings that are used, but may be wrong for the restored registry.
+func (r *recoveredFile) warnings() (warnings []string) {
+	for _, name := range slices.Sorted(maps.Keys(r.attachments)) {
+		if r.overridesFile(name) {
+			warnings = append(warnings, name+" here is used, although the registry had another")
+		} else if r.isOutdated(name) {
+			warnings = append(warnings, name+" is not the version that was last applied, which is in no copy: "+
+				"put that version into this directory, and run the command again")
+		}
+	}
+	return append(warnings, r.oldAddressWarnings(r.settings)...)
 }
 
 func (r *recoveredFile) print(a *cli.App) {
@@ -367,10 +256,8 @@ func (r *recoveredFile) print(a *cli.App) {
 	for _, name := range r.missingAttachments() {
 		a.Printf("  with the file %s\n", cli.Printable(name))
 	}
-	for _, name := range slices.Sorted(maps.Keys(r.attachments)) {
-		if r.overridesFile(name) {
-			a.Printf("  Warning: %s here is used, although the registry had another\n", cli.Printable(name))
-		}
+	for _, warning := range r.warnings() {
+		a.Printf("  Warning: %s\n", cli.Printable(warning))
 	}
 	nodes := r.settings.Table("nodes")
 	for _, id := range nodes.Keys() {
@@ -379,13 +266,8 @@ func (r *recoveredFile) print(a *cli.App) {
 }
 
 func (r *recoveredFile) write() error {
-	for _, name := range r.missingAttachments() {
-		if err := os.MkdirAll(filepath.Dir(r.path(name)), 0o700); err != nil {
-			return err
-		}
-		if err := durable.WriteFile(r.path(name), r.attachments[name], 0o600); err != nil {
-			return err
-		}
+	if err := r.writeAttachments(); err != nil {
+		return err
 	}
 	if len(r.changes()) == 0 {
 		if r.isLocal {

@@ -1,7 +1,6 @@
 package nodecmd
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -125,7 +124,7 @@ Warning: these settings of node n1 do not come back:
   the file node-files/etc/tsig
 `
 	requireVoters(t, r, inPlace)
-	if diff := cmp.Diff([]string{"hook.key"}, r.missingAttachments()); diff != "" {
+	if diff := cmp.Diff([]string{"hook.key", "node-files/.ssh/config"}, r.missingAttachments()); diff != "" {
 		t.Error(diff)
 	}
 	if err := r.write(); err != nil {
@@ -273,22 +272,25 @@ func TestTheVotersOfTheNewestCopyAreTheNodes(t *testing.T) {
 	}
 }
 
-func TestADrillFailsOnAnOutdatedSetting(t *testing.T) {
-	drill := func(sent offsite.SenderSettings) error {
-		file, found := copiesOf(sent)
-		return drillSettings(&cli.App{Stderr: io.Discard}, t.TempDir(), file, found)
+func TestADrillWarnsOfAnOutdatedSetting(t *testing.T) {
+	if mistakes := drilled(t, sentBy(t, "n1", lastAppliedText, 1, "site = 'Vaduz'")); mistakes != "" {
+		t.Errorf("good settings: %s", mistakes)
 	}
-	if err := drill(sentBy(t, "n1", lastAppliedText, 1, "site = 'Vaduz'")); err != nil {
-		t.Errorf("good settings: %v", err)
+	mistakes := drilled(t, sentBy(t, "n1", lastAppliedText+"dns.outdated = 1\n", 1, ""))
+	if !strings.Contains(mistakes, "a restore would refuse") || !strings.Contains(mistakes, "dns.outdated") {
+		t.Errorf("an outdated key in the file: %s", mistakes)
 	}
-	err := drill(sentBy(t, "n1", lastAppliedText+"dns.outdated = 1\n", 1, ""))
-	if !errors.Is(err, registryfile.ErrMistakes) || !strings.Contains(err.Error(), "dns.outdated") {
-		t.Errorf("an outdated key in the file: %v", err)
+	mistakes = drilled(t, sentBy(t, "n1", lastAppliedText, 1, "dns.outdated = 1"))
+	if !strings.Contains(mistakes, "edits of node n1") || !strings.Contains(mistakes, "dns.outdated") {
+		t.Errorf("an outdated edit: %s", mistakes)
 	}
-	err = drill(sentBy(t, "n1", lastAppliedText, 1, "dns.outdated = 1"))
-	if err == nil || !strings.Contains(err.Error(), "edits of node n1") || !strings.Contains(err.Error(), "dns.outdated") {
-		t.Errorf("an outdated edit: %v", err)
-	}
+}
+
+// drilled returns the mistakes that a drill finds in what a voter has sent.
+func drilled(t *testing.T, sent offsite.SenderSettings) string {
+	t.Helper()
+	file, found := copiesOf(sent)
+	return strings.Join(drillSettings(&cli.App{Stderr: io.Discard}, t.TempDir(), file, found), "\n")
 }
 
 func TestAMachineLeavesOutAnAddressThatItLacks(t *testing.T) {

@@ -3,7 +3,6 @@ package nodecmd
 import (
 	"fmt"
 	"maps"
-	"net"
 	"net/netip"
 	"path/filepath"
 	"slices"
@@ -44,13 +43,13 @@ func formerVoters(found *offsite.Found) (voters []*formerVoter, err error) {
 		}
 		for _, member := range found.Newest.Members {
 			if member.ID == sender.Node {
-				host, _, _ := net.SplitHostPort(member.Address) // with a host name, the node counts as moved
-				voter.address, _ = netip.ParseAddr(host)
+				voter.address, _ = addressIn(member.Address) // with a host name, the node counts as moved
 			}
 		}
 		for name, content := range sender.Files {
 			isIssuedAnew := name == voter.ran["tls.cert"] || name == voter.ran["tls.ca"]
-			if filepath.IsLocal(attachmentName(name)) && !isIssuedAnew {
+			isPlainName := name == filepath.Clean(name) && filepath.IsLocal(attachmentName(name))
+			if isPlainName && !isIssuedAnew {
 				voter.files[name] = content
 			}
 		}
@@ -75,7 +74,8 @@ func isDecidedAnew(key string) bool {
 	if strings.HasPrefix(key, "keys.pkcs11.") {
 		return false
 	}
-	return isFixed(key) || slices.Contains([]string{"backup.destination", "backup.login_file", "backup.host_key", "backup.recipient"}, key)
+	storageKeys := []string{"backup.destination", "backup.destination_removed", "backup.login_file", "backup.host_key", "backup.recipient"}
+	return isFixed(key) || slices.Contains(storageKeys, key)
 }
 
 // planEdits decides with which of its edits a voter comes back.
@@ -153,7 +153,7 @@ func (r *recoveredFile) keepEditedFiles(v *formerVoter) {
 	}
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		target := attachmentName(name)
+		target := r.placeOf(name)
 		shared, isAttachment := r.attachments[target]
 		hash := contentHash(v.files[name])
 		isEdited := hash != v.applied.Files[name] && (!isAttachment || hash != contentHash(shared))
@@ -211,6 +211,9 @@ func (r *recoveredFile) printVoters(a *cli.App) {
 		}
 		for _, name := range slices.Sorted(maps.Keys(v.ownFiles)) {
 			a.Printf("  the file %s\n", cli.Printable(name))
+		}
+		for _, warning := range r.oldAddressWarnings(v.edits) {
+			a.Printf("  Warning: %s\n", cli.Printable(warning))
 		}
 		if len(v.leftOut) > 0 {
 			a.Printf("Warning: these settings of node %s do not come back:\n", v.id)

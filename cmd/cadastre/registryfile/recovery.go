@@ -6,13 +6,11 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"net"
 	"net/netip"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"cadastre/backup/offsite"
 	"cadastre/backup/storage"
 	"cadastre/internal/textfile"
 	"cadastre/internal/tomlfile"
@@ -39,9 +37,6 @@ func (f *File) Storage() (storage.Config, error) {
 	return to, nil
 }
 
-// ErrMistakes is wrapped by the error that Check returns if the file has mistakes.
-var ErrMistakes = errors.New("a restore would refuse the settings")
-
 // Check checks a file that a restore would write, as Read does, but prints nothing.
 func Check(path string) error {
 	text, err := textfile.ReadFile(path)
@@ -52,7 +47,7 @@ func Check(path string) error {
 	if len(mistakes) == 0 {
 		return nil
 	}
-	return fmt.Errorf("%w: %s", ErrMistakes, strings.ReplaceAll(strings.Join(mistakes, "; "), path, filepath.Base(path)))
+	return fmt.Errorf("a restore would refuse the settings: %s", strings.ReplaceAll(strings.Join(mistakes, "; "), path, filepath.Base(path)))
 }
 
 // NodeIn returns the node with this id from the settings of a registry.toml. isListed is false if
@@ -83,20 +78,21 @@ func SettingsFor(file tomlfile.Settings, n Node) tomlfile.Settings {
 	return (&File{settings: file}).NodeSettings(n)
 }
 
-// AdoptMembers replaces the nodes in the settings of a registry.toml with the voters among the
-// members.
-func AdoptMembers(file tomlfile.Settings, members []offsite.Member) {
-	listed := takeNodes(file)
-	for _, m := range members {
-		if !m.IsVoter {
+// SetNodes replaces the nodes in the settings of a registry.toml.
+func SetNodes(file tomlfile.Settings, nodes []Node) {
+	before := maps.Clone(file)
+	takeNodes(file)
+	for _, n := range nodes {
+		key := "nodes." + n.ID
+		if listed, isListed := NodeIn(before, n.ID); isListed && slices.Equal(listed.Addresses, n.Addresses) {
+			file[key] = before[key] // as the operator has spelt them
 			continue
 		}
-		host, _, _ := net.SplitHostPort(m.Address) // an invalid address is reported when the file is read
-		addresses, _ := listed[m.ID].([]any)
-		if len(addresses) == 0 || addresses[0] != host {
-			addresses = []any{host}
+		texts := []any{}
+		for _, address := range n.Addresses {
+			texts = append(texts, address.String())
 		}
-		file["nodes."+m.ID] = addresses
+		file[key] = texts
 	}
 }
 
