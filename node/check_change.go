@@ -1,12 +1,15 @@
 package node
 
 import (
+	"errors"
 	"log/slog"
 	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
 
+	"cadastre/escrow/courier"
+	"cadastre/internal/sftplogin"
 	"cadastre/internal/tomlfile"
 	"cadastre/raftnode"
 )
@@ -76,4 +79,15 @@ func (c *Config) NeedsRestart(next *Config, newFiles []string) []string {
 func isReadAgain(key string) bool {
 	return strings.HasSuffix(key, ".tls_cert") || strings.HasSuffix(key, ".tls_key") ||
 		slices.Contains([]string{"dns.tsig.secret_file", "mail.password_file", "mail.template_dir", "backup.login_file"}, key)
+}
+
+// DSALogins returns the keys of the configuration whose files hold a DSA login for SFTP.
+func (c *Config) DSALogins() (keys []string) {
+	if _, err := c.Backup.storage(); errors.Is(err, sftplogin.ErrDSA) {
+		keys = append(keys, "backup.login_file")
+	}
+	if _, err := courier.ReadSSHKey(c.Escrow.SSHKeyFile); errors.Is(err, sftplogin.ErrDSA) {
+		keys = append(keys, "escrow.ssh_key_file")
+	}
+	return keys
 }

@@ -36,6 +36,10 @@ type Upgrade struct {
 	HashAt func(ctx context.Context, index uint64) ([]byte, error)
 	// Before is fsm.Machine.Before.
 	Before func(*fsmpb.Command)
+	// DSALogins are the node's settings that name a DSA key, and IsDSAHostKey judges the host key of
+	// an escrow recipient.
+	DSALogins    []string
+	IsDSAHostKey func(hostKey string) bool
 }
 
 // suspect is an entry that was applied since the state hashes were last the same.
@@ -54,6 +58,7 @@ func (r *run) upgrade() {
 	r.progress("replaying the log", 0)
 	r.replay(outcome)
 	r.readClock()
+	r.findDSAKeys()
 	raise := &fsmpb.FeatureLevelRaise{Level: registry.MaxFeatureLevel}
 	r.view(func(tx *store.ReadTx) {
 		outcome.LevelBefore, outcome.LevelAfter = tx.FeatureLevel(), tx.FeatureLevel()
@@ -74,6 +79,25 @@ func (r *run) upgrade() {
 	r.tick()
 	r.progress("checking the state", 0)
 	r.check()
+}
+
+// findDSAKeys reports the keys for SFTP that releases up to 0.6.0 could use, and later ones cannot.
+func (r *run) findDSAKeys() {
+	u := r.job.Upgrade
+	objects := slices.Clone(u.DSALogins)
+	r.view(func(tx *store.ReadTx) {
+		for _, tld := range tx.TLDs() {
+			for i, recipient := range tld.Policy.Escrow {
+				if u.IsDSAHostKey(recipient.HostKey) {
+					objects = append(objects, fmt.Sprintf("host_key of escrow recipient %d of %s", i+1, tld.Name))
+				}
+			}
+		}
+	})
+	for _, object := range objects {
+		r.find("", calendar.Date(r.now), calendar.KindUpgrade, object, "this is a DSA key, with which this program can send nothing",
+			"replace it with an Ed25519, ECDSA or RSA key before you upgrade")
+	}
 }
 
 func (r *run) replay(outcome *calendar.Upgrade) {

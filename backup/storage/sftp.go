@@ -24,7 +24,7 @@ import (
 const maxAnswerBytes = 64 << 20
 
 func (c Config) sshKeys() (own ssh.Signer, host []ssh.PublicKey, err error) {
-	if own, err = ssh.ParsePrivateKey([]byte(c.Login)); err != nil {
+	if own, err = sftplogin.ParseKey(c.Login); err != nil {
 		return nil, nil, fmt.Errorf("the login for SFTP must be a private key, as ssh-keygen -N '' makes them: %w", err)
 	}
 	host, err = sftplogin.ParseHostKeys(c.HostKey)

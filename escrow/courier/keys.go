@@ -20,7 +20,7 @@ func ReadSSHKey(file string) (ssh.Signer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the key for SFTP: %w", err)
 	}
-	signer, err := ssh.ParsePrivateKey([]byte(text))
+	signer, err := sftplogin.ParseKey(text)
 	if err != nil {
 		return nil, fmt.Errorf("%s has no private key without a passphrase, as ssh-keygen -N '' makes them: %w", file, err)
 	}

@@ -3,6 +3,7 @@ package sftplogin
 
 import (
 	"bytes"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"net"
@@ -12,6 +13,23 @@ import (
 	"github.com/pkg/sftp"
 	"golang.org/x/crypto/ssh"
 )
+
+// ErrDSA is wrapped by the errors about a DSA key, which the SSH library does not read.
+var ErrDSA = errors.New("a DSA key, which is not supported")
+
+// ParseKey reads the private key of a login. It must have no passphrase.
+func ParseKey(text string) (ssh.Signer, error) {
+	signer, err := ssh.ParsePrivateKey([]byte(text))
+	if err == nil {
+		return signer, nil
+	}
+	// In the format of OpenSSH, the key's type stands in the block's bytes.
+	block, _ := pem.Decode([]byte(text))
+	if block != nil && (block.Type == "DSA PRIVATE KEY" || bytes.Contains(block.Bytes, []byte("ssh-dss"))) {
+		return nil, fmt.Errorf("this is %w", ErrDSA)
+	}
+	return nil, err
+}
 
 // HostKeyError says that the server has shown another key than those expected.
 type HostKeyError struct{ Fingerprint string }
@@ -40,12 +58,18 @@ func ParseHostKeys(text string) (keys []ssh.PublicKey, _ error) {
 		keys = append(keys, key)
 	}
 	if len(keys) == 0 && hasDSA {
-		return nil, errors.New("host_key has only a DSA key, which is not supported: give the server's Ed25519, ECDSA or RSA key")
+		return nil, fmt.Errorf("host_key has only %w: give the server's Ed25519, ECDSA or RSA key", ErrDSA)
 	}
 	if len(keys) == 0 {
 		return nil, errors.New("host_key has no key")
 	}
 	return keys, nil
+}
+
+// HasOnlyDSA reports whether the only keys in a list of host keys are DSA keys.
+func HasOnlyDSA(hostKeys string) bool {
+	_, err := ParseHostKeys(hostKeys)
+	return errors.Is(err, ErrDSA)
 }
 
 // Begin starts SFTP on a connection. Closing the connection ends the client.

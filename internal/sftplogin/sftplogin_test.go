@@ -2,6 +2,8 @@ package sftplogin_test
 
 import (
 	"crypto/ed25519"
+	"encoding/pem"
+	"errors"
 	"strings"
 	"testing"
 
@@ -27,5 +29,20 @@ func TestDSAHostKeyIsPassedOver(t *testing.T) {
 	}
 	if _, err := sftplogin.ParseHostKeys("ssh-ed25519 AAAA\n" + usable); err == nil {
 		t.Error("a key that is cut short is passed over")
+	}
+}
+
+func TestDSALoginIsNamed(t *testing.T) {
+	for kind, content := range map[string]string{
+		"DSA PRIVATE KEY":     "numbers",
+		"OPENSSH PRIVATE KEY": "openssh-key-v1\x00\x00\x00\x00\x07ssh-dss",
+	} {
+		text := pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: []byte(content)})
+		if _, err := sftplogin.ParseKey(string(text)); !errors.Is(err, sftplogin.ErrDSA) {
+			t.Errorf("%s: %v", kind, err)
+		}
+	}
+	if _, err := sftplogin.ParseKey("no key"); err == nil || errors.Is(err, sftplogin.ErrDSA) {
+		t.Errorf("another mistake: %v", err)
 	}
 }

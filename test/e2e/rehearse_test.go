@@ -3,11 +3,13 @@ package e2e
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/pem"
 	"fmt"
 	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -19,6 +21,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/test/await"
+	"cadastre/test/clitest"
 	"cadastre/test/devtest"
 )
 
@@ -192,6 +195,16 @@ func TestStoryRehearsalOfAnUpgrade(t *testing.T) {
 	}
 	if f := r.Findings[0]; !strings.HasPrefix(f.Object, "entry ") || !strings.Contains(f.Text, "domain_create") || f.Date < from || f.Date > calendar.Date(time.Now()) {
 		t.Errorf("got %+v", f)
+	}
+
+	key := clitest.TempFile(t, "id_dsa", string(pem.EncodeToMemory(&pem.Block{Type: "DSA PRIVATE KEY"})))
+	config, err := os.ReadFile(c.Node("n1").Config)
+	noError(t, err)
+	config = regexp.MustCompile(`(?m)^\[escrow\]\n(([^\[\n].*)?\n)*`).ReplaceAll(config, nil)
+	noError(t, os.WriteFile(c.Node("n1").Config, fmt.Appendf(config, "\n[escrow]\nssh_key_file = %q\n", key), 0o600))
+	status, r = rehearse(nil, "--backup", backup)
+	if status != cli.ExitAttention || len(r.Findings) != 1 || r.Findings[0].Object != "escrow.ssh_key_file" {
+		t.Errorf("with a DSA key: exit status %d, %+v", status, r.Findings)
 	}
 }
 

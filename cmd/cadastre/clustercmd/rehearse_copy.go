@@ -21,6 +21,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/internal/devcluster"
 	"cadastre/internal/pause"
+	"cadastre/internal/sftplogin"
 	"cadastre/node"
 	"cadastre/raftnode"
 )
@@ -188,6 +189,8 @@ func (f *rehearseFlags) prepareUpgrade(ctx context.Context, a *cli.App, running 
 		return err
 	}
 	job.Upgrade = &rehearsal.Upgrade{Log: log, Until: applied.GetIndex(), Hash: applied.GetHash(), Before: a.BeforeCommand}
+	job.Upgrade.DSALogins = cfg.DSALogins()
+	job.Upgrade.IsDSAHostKey = sftplogin.HasOnlyDSA
 	job.Upgrade.HashAt = func(ctx context.Context, index uint64) ([]byte, error) {
 		answer, err := hashAt(ctx, index)
 		if answer.GetIndex() != index {
