@@ -46,6 +46,7 @@ var inputFlagsOf = map[string]inputKind{
 	"restore --from":          choiceInput,
 	"setup --file":            choiceInput,
 	"setup --from":            choiceInput,
+	"tld apply --file":        choiceInput,
 }
 
 // noticeSecondFiles keeps a second input file from replacing the first without a word. In all other

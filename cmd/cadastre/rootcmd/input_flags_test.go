@@ -16,7 +16,7 @@ func TestASecondFileOfDataIsRefused(t *testing.T) {
 	for _, line := range []string{
 		"import csv --domains a --domains b",
 		"import zone z --compare-zone a --compare-zone b",
-		"tld apply -f a --file b",
+		"premium load -f a --file b",
 		"domain delete --names a --names b",
 		"restore --erasures a --erasures b",
 	} {
@@ -30,7 +30,7 @@ func TestASecondFileOfDataIsRefused(t *testing.T) {
 
 func TestASecondLoginOrSettingsFileReplacesTheFirst(t *testing.T) {
 	for path, flag := range map[string]string{
-		"status": "cert", "server": "config", "import csv": "map", "setup": "file", "billing settings": "file", "restore": "from",
+		"status": "cert", "server": "config", "import csv": "map", "setup": "file", "tld apply": "file", "restore": "from",
 	} {
 		var said strings.Builder
 		cmd, _, err := New(&cli.App{Stderr: &said}).Find(strings.Fields(path))
