@@ -24,9 +24,9 @@ func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.Con
 	}
 	began := time.Now()
 	found, err := from.find(ctx, a, *file)
-	var mistakes []string
+	var mistakes, warnings []string
 	if err == nil {
-		mistakes = drillSettings(a, tempDir, file, found)
+		mistakes, warnings = drillSettings(a, tempDir, file, found)
 		err = node.Drill(ctx, &found.Plan, tempDir)
 	}
 	if err != nil {
@@ -70,19 +70,20 @@ func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.Con
 	return a.PrintResult(map[string]any{
 		"cluster_id": info.ClusterID, "copy": found.Copy.CopyName(), "node": info.Node, "state_at": info.StateAt,
 		"applied_index": info.AppliedIndex, "state_hash": info.StateHash, "restore_tried": true,
-		"signed_with": signed, "keys_in_hsm": inHSM, "recorded_by": cli.NonNil(told), "settings_warnings": cli.NonNil(mistakes),
+		"signed_with": signed, "keys_in_hsm": inHSM, "recorded_by": cli.NonNil(told), "settings_warnings": cli.NonNil(append(mistakes, warnings...)),
 	}, text)
 }
 
-// drillSettings builds the configuration files that a restore would give the nodes, and returns
-// their mistakes. These fail no drill, because the operator can correct them during a restore.
-func drillSettings(a *cli.App, tempDir string, file *offsite.RecoveryFile, found *offsite.Found) (mistakes []string) {
+// drillSettings builds and prints the configuration files that a restore would give the nodes. It
+// returns their mistakes, and the warnings that it has printed. A mistake fails no drill, because
+// the operator can correct it during a restore.
+func drillSettings(a *cli.App, tempDir string, file *offsite.RecoveryFile, found *offsite.Found) (mistakes, warnings []string) {
 	recovered, err := tryRecoveredFile(tempDir, file, found, recoveryTarget{})
 	if err != nil {
 		mistakes = append(mistakes, cli.OneLine(err))
 	}
 	if recovered == nil {
-		return mistakes
+		return mistakes, nil
 	}
 	recovered.print(a)
 	recovered.printVoters(a)
@@ -91,7 +92,7 @@ func drillSettings(a *cli.App, tempDir string, file *offsite.RecoveryFile, found
 			mistakes = append(mistakes, fmt.Sprintf("a restore would leave out the edits of node %s: %s", voter.id, cli.OneLine(voter.mistake)))
 		}
 	}
-	return mistakes
+	return mistakes, recovered.warnings()
 }
 
 // recordDrill connects to the cluster of the caller's context and reports the drill's outcome with

@@ -15,31 +15,36 @@ import (
 func (r *recoveredFile) adoptMembers(members []offsite.Member) {
 	var nodes []registryfile.Node
 	for _, m := range members {
-		if m.IsVoter {
-			listed, _ := registryfile.NodeIn(r.settings, m.ID)
-			nodes = append(nodes, registryfile.Node{ID: m.ID, Addresses: r.addressesOf(m, listed.Addresses)})
+		if !m.IsVoter {
+			continue
 		}
+		listed, _ := registryfile.NodeIn(r.settings, m.ID)
+		nodes = append(nodes, registryfile.Node{ID: m.ID, Addresses: addressesOf(m, listed.Addresses, r.dnsAddresses(m.ID))})
 	}
 	registryfile.SetNodes(r.settings, nodes)
+	r.members = members
 }
 
-// addressesOf returns the addresses with which a voter comes back. The others reach it at the
-// first. If it has moved from the first that the file lists, it keeps those at which it serves DNS.
-func (r *recoveredFile) addressesOf(m offsite.Member, listed []netip.Addr) []netip.Addr {
-	var serving []netip.Addr
-	for _, v := range r.voters {
-		if v.id == m.ID {
-			serving = addressesIn([]any{v.ran["dns.advertise"], v.ran["dns.listen"]})
-		}
+// dnsAddresses returns the addresses at which a voter served DNS, or nil if its copies do not tell.
+func (r *recoveredFile) dnsAddresses(id string) []netip.Addr {
+	at := slices.IndexFunc(r.voters, func(v *formerVoter) bool { return v.id == id })
+	if at < 0 {
+		return nil
 	}
+	ran := r.voters[at].ran
+	addresses := addressesIn([]any{ran["dns.advertise"], ran["dns.listen"]})
+	return slices.DeleteFunc(addresses, func(address netip.Addr) bool { return !address.IsGlobalUnicast() })
+}
+
+// addressesOf returns the addresses with which a voter comes back. These are the listed ones,
+// unless its DNS shows that it has left the first of them.
+func addressesOf(m offsite.Member, listed, serving []netip.Addr) []netip.Addr {
 	admin, isAddress := addressIn(m.Address)
-	switch {
-	case !isAddress && len(listed) == 0:
-		return slices.DeleteFunc(serving, func(a netip.Addr) bool { return !a.IsGlobalUnicast() })
-	case !isAddress, len(listed) > 0 && listed[0] == admin:
+	if len(listed) > 0 && (listed[0] == admin || len(serving) == 0 || slices.Contains(serving, listed[0])) {
 		return listed
-	case r.target.workstationOnly && len(listed) > 0 && slices.Contains(serving, listed[0]):
-		return listed
+	}
+	if !isAddress {
+		return serving
 	}
 	addresses := []netip.Addr{admin}
 	for _, address := range listed {
@@ -48,6 +53,32 @@ func (r *recoveredFile) addressesOf(m offsite.Member, listed []netip.Addr) []net
 		}
 	}
 	return addresses
+}
+
+// hasMoved reports whether a node comes back at another first address than it had.
+func (r *recoveredFile) hasMoved(id string) bool {
+	before, wasListed := registryfile.NodeIn(r.copied, id)
+	after, isListed := registryfile.NodeIn(r.settings, id)
+	return isListed && (!wasListed || before.Addresses[0] != after.Addresses[0])
+}
+
+// hasNewAddresses reports whether any node has moved.
+func (r *recoveredFile) hasNewAddresses() bool {
+	return slices.ContainsFunc(r.settings.Table("nodes").Keys(), r.hasMoved)
+}
+
+// trafficWarnings names the voters that stay on their machines, but that the others will reach at
+// another address than before, as when they talked over a private network.
+func (r *recoveredFile) trafficWarnings() (warnings []string) {
+	for _, m := range r.members {
+		n, isListed := registryfile.NodeIn(r.settings, m.ID)
+		admin, _ := addressIn(m.Address)
+		if isListed && !r.hasMoved(m.ID) && admin != n.Addresses[0] && !r.target.workstationOnly {
+			warnings = append(warnings, fmt.Sprintf("the other nodes reached %s at %s, and will reach it at %s: open the ports 7946 to 7948 to them there, "+
+				"or give other addresses with --nodes", m.ID, m.Address, n.Addresses[0]))
+		}
+	}
+	return warnings
 }
 
 // moveNodes applies --nodes, and notes the addresses that no node has any more. With --nodes, the

@@ -23,19 +23,20 @@ func planned(t *testing.T, dir string, file *offsite.RecoveryFile, found *offsit
 func TestAVoterKeepsTheListedAddressesAtWhichItServes(t *testing.T) {
 	const listed = "['192.0.2.1', '2001:db8::1']"
 	text := strings.Replace(firstDay, "['192.0.2.1']", listed, 1)
+	const movedDNS = "dns.listen = ['192.0.2.9:53', '[2001:db8::1]:53']"
 	for _, test := range []struct {
 		name, admin, edits string
 		target             recoveryTarget
 		want               string
+		isWarned           bool
 	}{
-		{"a private network", "10.9.0.1:7947", "", recoveryTarget{}, "['10.9.0.1', '192.0.2.1', '2001:db8::1']"},
-		{"behind NAT", "10.9.0.1:7947", "dns.listen = ['10.0.0.5:53']\ndns.advertise = ['192.0.2.1']", recoveryTarget{}, "['10.9.0.1', '192.0.2.1']"},
-		{"over IPv6", "[2001:db8::1]:7947", "", recoveryTarget{}, "['2001:db8::1', '192.0.2.1']"},
-		{"moved", "192.0.2.9:7947", "dns.listen = ['192.0.2.9:53']", recoveryTarget{}, "['192.0.2.9']"},
-		{"a host name", "n1.registry.test:7947", "", recoveryTarget{}, listed},
-		{"--nodes", "10.9.0.1:7947", "", recoveryTarget{nodes: "192.0.2.7"}, "['192.0.2.7']"},
-		{"only the workstation", "10.9.0.1:7947", "", recoveryTarget{workstationOnly: true}, listed},
-		{"only the workstation, moved", "192.0.2.9:7947", "dns.listen = ['192.0.2.9:53']", recoveryTarget{workstationOnly: true}, "['192.0.2.9']"},
+		{"a private network", "10.9.0.1:7947", "", recoveryTarget{}, listed, true},
+		{"behind NAT", "10.9.0.1:7947", "dns.listen = ['10.0.0.5:53']\ndns.advertise = ['192.0.2.1']", recoveryTarget{}, listed, true},
+		{"DNS at all addresses", "10.9.0.1:7947", "dns.listen = ['0.0.0.0:53']", recoveryTarget{}, listed, true},
+		{"a host name", "n1.registry.test:7947", "", recoveryTarget{}, listed, true},
+		{"moved", "192.0.2.9:7947", movedDNS, recoveryTarget{}, "['192.0.2.9', '2001:db8::1']", false},
+		{"--nodes", "10.9.0.1:7947", "", recoveryTarget{nodes: "192.0.2.7"}, "['192.0.2.7']", false},
+		{"only the workstation", "10.9.0.1:7947", "", recoveryTarget{workstationOnly: true}, listed, false},
 	} {
 		file, found := copiesOf(sentBy(t, "n1", text, 1, test.edits))
 		found.Newest.Members[0].Address = test.admin
@@ -43,7 +44,21 @@ func TestAVoterKeepsTheListedAddressesAtWhichItServes(t *testing.T) {
 		if got := tomlfile.Format(r.settings["nodes.n1"]); got != test.want {
 			t.Errorf("%s: the addresses are %s, want %s", test.name, got, test.want)
 		}
+		if (len(r.warnings()) > 0) != test.isWarned || r.hasNewAddresses() != (test.target.nodes != "") {
+			t.Errorf("%s: the warnings are %q, and new addresses %t", test.name, r.warnings(), r.hasNewAddresses())
+		}
 	}
+}
+
+func TestVotersOfAPrivateNetworkStayOnTheirMachines(t *testing.T) {
+	file, found := copiesOf(sentBy(t, "n1", firstDay, 1, "metrics.listen = '10.9.0.1:9153'")) // n2 has sent nothing
+	found.Newest.Members[0].Address = "10.9.0.1:7947"
+	found.Newest.Members[1].Address = "10.9.0.2:7947"
+	r := planned(t, t.TempDir(), file, found, recoveryTarget{})
+	if changes := r.changes(); len(changes) > 0 {
+		t.Errorf("the file is changed: %q", changes)
+	}
+	requireVoters(t, r, "Node n1 comes back with its own edits:\n  metrics.listen = '10.9.0.1:9153'\n")
 }
 
 func TestEachValueWithAnOldAddressIsNamed(t *testing.T) {

@@ -46,6 +46,8 @@ type recoveredFile struct {
 	appliedHashes map[string]string
 	// hidden are the files and directories that come back below nodeFilesDir because of a dot.
 	hidden []string
+	// members are those of the newest copy.
+	members []offsite.Member
 	// gone are the addresses of old machines that no node has any more.
 	gone []netip.Addr
 	// copied are the settings that the registry had according to its backups. They differ from
@@ -239,10 +241,10 @@ func (r *recoveredFile) warnings() (warnings []string) {
 			warnings = append(warnings, name+" here is used, although the registry had another")
 		} else if r.isOutdated(name) {
 			warnings = append(warnings, name+" is not the version that was last applied, which is in no copy: "+
-				"put that version into this directory, and run the command again")
+				"\"setup --recover\" needs that version in its working directory")
 		}
 	}
-	return append(warnings, r.oldAddressWarnings(r.settings)...)
+	return slices.Concat(warnings, r.trafficWarnings(), r.oldAddressWarnings(r.settings))
 }
 
 func (r *recoveredFile) print(a *cli.App) {

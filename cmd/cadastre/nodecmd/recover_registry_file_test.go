@@ -290,7 +290,8 @@ func TestADrillWarnsOfAnOutdatedSetting(t *testing.T) {
 func drilled(t *testing.T, sent offsite.SenderSettings) string {
 	t.Helper()
 	file, found := copiesOf(sent)
-	return strings.Join(drillSettings(&cli.App{Stderr: io.Discard}, t.TempDir(), file, found), "\n")
+	mistakes, _ := drillSettings(&cli.App{Stderr: io.Discard}, t.TempDir(), file, found)
+	return strings.Join(mistakes, "\n")
 }
 
 func TestAMachineLeavesOutAnAddressThatItLacks(t *testing.T) {

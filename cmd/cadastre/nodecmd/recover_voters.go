@@ -17,8 +17,7 @@ import (
 
 // formerVoter is a voter of the registry that is being restored.
 type formerVoter struct {
-	id      string
-	address netip.Addr
+	id string
 	// ran and files are what it last ran with, and applied is what setup had asked of it.
 	ran     tomlfile.Settings
 	files   map[string][]byte
@@ -40,11 +39,6 @@ func formerVoters(found *offsite.Found) (voters []*formerVoter, err error) {
 		voter.ran, err = tomlfile.ParseSettings(sender.TOML)
 		if err != nil {
 			return nil, fmt.Errorf("the settings of node %s: %w; add --exclude-node %[1]s", sender.Node, err)
-		}
-		for _, member := range found.Newest.Members {
-			if member.ID == sender.Node {
-				voter.address, _ = addressIn(member.Address) // with a host name, the node counts as moved
-			}
 		}
 		for name, content := range sender.Files {
 			isIssuedAnew := name == voter.ran["tls.cert"] || name == voter.ran["tls.ca"]
@@ -82,7 +76,7 @@ func isDecidedAnew(key string) bool {
 func (r *recoveredFile) planEdits(v *formerVoter) {
 	n, comesBack := registryfile.NodeIn(r.settings, v.id)
 	isGone := func(address netip.Addr) bool {
-		return n.Addresses[0] != v.address && !slices.Contains(n.Addresses, address)
+		return r.hasMoved(v.id) && !slices.Contains(n.Addresses, address)
 	}
 	v.edits = tomlfile.Settings{}
 	v.ownFiles = map[string][]byte{}

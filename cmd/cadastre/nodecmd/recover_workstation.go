@@ -93,7 +93,7 @@ func (o *recoverOptions) run(cmd *cobra.Command, a *cli.App, dir string) error {
 			w.path(setupCADir), registryFileName))
 	}
 	w.voters = recovered.voters
-	return w.writeRecovery(cmd.Context(), &found.Plan)
+	return w.writeRecovery(cmd.Context(), &found.Plan, recovered.hasNewAddresses())
 }
 
 // tryFile checks registry.toml in a dry run. If the file is in the working directory, it can be
@@ -149,7 +149,7 @@ func (o *recoverOptions) confirm(ctx context.Context, a *cli.App, plan *offsite.
 
 // writeRecovery writes the operator's login and the node files. The first node's file restores the
 // copy.
-func (w *workstation) writeRecovery(ctx context.Context, plan *offsite.Plan) (err error) {
+func (w *workstation) writeRecovery(ctx context.Context, plan *offsite.Plan, hasNewAddresses bool) (err error) {
 	if w.file, err = registryfile.Read(w.app, registryFileName, registryfile.ForSetup); err != nil {
 		return fmt.Errorf("%w. Then run the same command again", err)
 	}
@@ -167,7 +167,7 @@ func (w *workstation) writeRecovery(ctx context.Context, plan *offsite.Plan) (er
 	text := nodeCommands(w.file.Nodes) +
 		"\nThe first file works for one hour. Then follow \"After a restore\" in docs/operators/restore.md.\n" +
 		"No backup is sent until you resume the outbox."
-	if len(moved) > 0 {
+	if hasNewAddresses {
 		text += "\nThe addresses are new, so the TLD's name servers and their glue at the parent must follow. " +
 			"Once the nodes run, \"cadastre setup -f " + registryFileName + "\" says how."
 	}
