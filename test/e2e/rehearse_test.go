@@ -201,7 +201,7 @@ func TestStoryRehearsalOfAnUpgrade(t *testing.T) {
 	config, err := os.ReadFile(c.Node("n1").Config)
 	noError(t, err)
 	config = regexp.MustCompile(`(?m)^\[escrow\]\n(([^\[\n].*)?\n)*`).ReplaceAll(config, nil)
-	noError(t, os.WriteFile(c.Node("n1").Config, fmt.Appendf(config, "\n[escrow]\nssh_key_file = %q\n", key), 0o600))
+	noError(t, os.WriteFile(c.Node("n1").Config, fmt.Appendf(config, "\n[escrow]\nssh_key_file = %q\npgp_key_file = 'escrow.asc'\n", key), 0o600))
 	status, r = rehearse(nil, "--backup", backup)
 	if status != cli.ExitAttention || len(r.Findings) != 1 || r.Findings[0].Object != "escrow.ssh_key_file" {
 		t.Errorf("with a DSA key: exit status %d, %+v", status, r.Findings)
