@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -9,19 +10,26 @@ import (
 	"cadastre/registry"
 )
 
+// catchUpGrace is how long a read that has waited for a leader until the last moment may still wait
+// for its node to apply the log.
+const catchUpGrace = 2 * time.Second
+
 // Linearizable returns once the local state holds everything that was acknowledged
-// anywhere in the cluster before the call. Concurrent callers share rounds. The error is a
+// anywhere in the cluster before the call. Concurrent callers share rounds. However long ctx
+// lasts, it waits no longer than the hold for a leader and catchUpGrace together. The error is a
 // *registry.Error of CodeUnavailable, or ctx's own.
 func (f *Forwarder) Linearizable(ctx context.Context) error {
 	if local := localConnFromContext(ctx); local != nil && local.ReadsLocally {
 		return nil
 	}
 	asked := time.Now()
+	bounded, cancel := context.WithTimeout(ctx, f.hold+catchUpGrace)
+	defer cancel()
 	round := f.rounds.Join()
 	select {
 	case <-round.Done():
-	case <-ctx.Done():
-		return ctx.Err()
+	case <-bounded.Done():
+		return cmp.Or(ctx.Err(), gaveUp(false, bounded.Err()))
 	}
 	index, err := round.Result()
 	if errors.Is(err, rounds.ErrStopped) {
@@ -30,7 +38,7 @@ func (f *Forwarder) Linearizable(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := f.raft.WaitApplied(ctx, index); err != nil {
+	if err := f.raft.WaitApplied(bounded, index); err != nil {
 		return err
 	}
 	f.fresh.note(asked)

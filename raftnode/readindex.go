@@ -251,7 +251,7 @@ func (n *Node) WaitApplied(ctx context.Context, index uint64) error {
 	ctx, cancel := withDefaultTimeout(ctx, readTimeout)
 	defer cancel()
 	if err := n.applied.wait(ctx, index); err != nil {
-		return unavailable(fmt.Sprintf("index %d was not applied in time", index), err)
+		return unavailable(fmt.Sprintf("index %d was not applied in time: this node is behind, or its disk hangs; ask another node", index), err)
 	}
 	return nil
 }

@@ -1,6 +1,18 @@
 package store
 
-import "sync/atomic"
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"cadastre/registry"
+)
+
+// maxSettleWait bounds how long a long view waits for the disk before it begins. A node whose log
+// needs that long for a write has left Raft. With the 32 seconds that a read may wait for the leader's
+// changes, a command ends within 40 seconds.
+const maxSettleWait = 6 * time.Second
 
 // settled tracks whether the zones of the state are on disk. Commits are not synced, and a node
 // that crashed continues from what the disk has until it has replayed its log, for which it may
@@ -10,7 +22,12 @@ type settled struct {
 	// started and committed count the commits that changed a zone. synced is how many of those
 	// commits are on disk.
 	started, committed, synced atomic.Uint64
+	// turn holds a token while a long view's sync is under way. A sync on a disk that hangs cannot be
+	// ended, so no second one is started beside it.
+	turn chan struct{}
 }
+
+func (s *settled) isOnDisk() bool { return s.synced.Load() >= s.started.Load() }
 
 // commit calls the function commit, which commits a transaction, and counts the commit if the
 // transaction changes a zone.
@@ -31,12 +48,7 @@ func (s *settled) commit(m *txCache, commit func() error) error {
 func (s *Store) SettleZones() error {
 	s.dbMu.RLock()
 	defer s.dbMu.RUnlock()
-	return s.settleZones()
-}
-
-// settleZones is SettleZones for callers that hold dbMu.
-func (s *Store) settleZones() error {
-	if s.settled.synced.Load() >= s.settled.started.Load() {
+	if s.settled.isOnDisk() {
 		return nil
 	}
 	committed := s.settled.committed.Load()
@@ -47,6 +59,34 @@ func (s *Store) settleZones() error {
 		synced := s.settled.synced.Load()
 		if synced >= committed || s.settled.synced.CompareAndSwap(synced, committed) {
 			return nil
+		}
+	}
+}
+
+// awaitSettled is SettleZones that gives up after maxSettleWait, or when ctx ends.
+func (s *Store) awaitSettled(ctx context.Context) error {
+	if s.settled.isOnDisk() {
+		return nil
+	}
+	limit := time.NewTimer(maxSettleWait)
+	defer limit.Stop()
+	turn := s.settled.turn
+	done := make(chan error, 1)
+	for {
+		select {
+		case turn <- struct{}{}:
+			turn = nil
+			go func() {
+				defer func() { <-s.settled.turn }()
+				done <- s.SettleZones()
+			}()
+		case err := <-done:
+			return err
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-limit.C:
+			reason := fmt.Sprintf("this node's disk has not answered for %s; ask another node, and see: cadastre status", maxSettleWait)
+			return &registry.Error{Code: registry.CodeUnavailable, Reason: reason}
 		}
 	}
 }

@@ -1,0 +1,42 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"cadastre/internal/panics"
+	"cadastre/registry"
+	"cadastre/test/clustertest"
+)
+
+// hangingDisk is a node that applies nothing.
+type hangingDisk struct{ *fakeRaft }
+
+func (hangingDisk) WaitApplied(ctx context.Context, _ uint64) error {
+	<-ctx.Done()
+	return &registry.Error{Code: registry.CodeUnavailable, Err: ctx.Err()}
+}
+
+// A list may take hours, but must not wait that long before it begins.
+func TestLinearizableEndsWhateverTheCallersPatience(t *testing.T) {
+	for _, leaderAfter := range []time.Duration{0, 29 * time.Second, time.Hour} {
+		synctest.Test(t, func(t *testing.T) {
+			group := &fakeGroup{}
+			f := NewForwarder(ForwarderConfig{NodeID: "n1", Raft: hangingDisk{&fakeRaft{group: group, id: "n1"}}, Panics: panics.New(clustertest.Logger(t))})
+			stop := clustertest.Background(t, "forwarder", f.Run)
+			defer stop()
+			election := time.AfterFunc(leaderAfter, func() { group.setLeader("n1") })
+			defer election.Stop()
+			ctx, cancel := context.WithTimeout(t.Context(), 6*time.Hour)
+			defer cancel()
+			began := time.Now()
+			err := f.Linearizable(ctx)
+			if took := time.Since(began); !errors.Is(err, registry.CodeUnavailable) || took < 30*time.Second || took > 32*time.Second {
+				t.Errorf("with a leader after %s, the wait ends after %s with %v", leaderAfter, took, err)
+			}
+		})
+	}
+}
