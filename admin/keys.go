@@ -208,10 +208,11 @@ func (s *Service) KeyRoll(ctx context.Context, req *clusterpb.KeyRollRequest) (*
 
 // keyLocations says which voters have which private halves.
 type keyLocations struct {
-	holders          map[string][]string // as far as they answered
-	answered, voters int
-	leader           string // "" if none is known
-	validators       cluster.Validators
+	holders    map[string][]string // as far as they answered
+	answered   []string
+	voters     int
+	leader     string // "" if none is known
+	validators cluster.Validators
 }
 
 // lookForKeys asks the voters.
@@ -235,8 +236,11 @@ func (w *keyLocations) tell(zone *dnssec.RolloverInput) {
 	zone.Held = func(id string) bool { return len(w.holders[id]) > w.voters/2 }
 	zone.Lagging = func() string { return w.validators.Lagging(zone.TLD.Name, zone.Serial) }
 	zone.Validator = w.validators.Of(zone.TLD.Name)
-	zone.Lost = func(id string) bool { return w.answered > w.voters/2 && len(w.holders[id]) == 0 }
-	zone.AtHand = func(id string) bool { return w.leader == "" || slices.Contains(w.holders[id], w.leader) }
+	zone.Lost = func(id string) bool { return len(w.answered) > w.voters/2 && len(w.holders[id]) == 0 }
+	// Only a leader that has answered is known to lack a key.
+	zone.AtHand = func(id string) bool {
+		return !slices.Contains(w.answered, w.leader) || slices.Contains(w.holders[id], w.leader)
+	}
 }
 
 // successor has a key that is known replace another, or makes one.

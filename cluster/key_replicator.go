@@ -184,9 +184,9 @@ func (c *KeyReplicator) holders(ctx context.Context) (map[string][]string, int, 
 	return holders, len(now.Voters), nil
 }
 
-// AskHolders returns which of the nodes have which keys, by the key's id, and how many answered.
+// AskHolders returns which of the nodes have which keys, by the key's id, and which nodes answered.
 // One that does not answer counts as having none.
-func (c *KeyReplicator) AskHolders(ctx context.Context, now *KeyState, nodes []string) (holders map[string][]string, answered int) {
+func (c *KeyReplicator) AskHolders(ctx context.Context, now *KeyState, nodes []string) (holders map[string][]string, answered []string) {
 	answers, errs := make([][]string, len(nodes)), make([]error, len(nodes))
 	var asking sync.WaitGroup
 	for i, id := range nodes {
@@ -200,7 +200,7 @@ func (c *KeyReplicator) AskHolders(ctx context.Context, now *KeyState, nodes []s
 	holders = make(map[string][]string)
 	for i, held := range answers {
 		if errs[i] == nil {
-			answered++
+			answered = append(answered, nodes[i])
 		}
 		for _, key := range held {
 			holders[key] = append(holders[key], nodes[i])
@@ -265,7 +265,7 @@ func (c *KeyReplicator) IsLost(ctx context.Context, id string) bool {
 		return false
 	}
 	holders, answered := c.AskHolders(ctx, &now, now.Voters)
-	return answered > len(now.Voters)/2 && len(holders[id]) == 0
+	return len(answered) > len(now.Voters)/2 && len(holders[id]) == 0
 }
 
 // fetchKey and keysHeld are the calls KeyFetch and KeyHeld of the Peer service.
