@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"log/slog"
+	"maps"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -48,8 +49,8 @@ func (w *DiskWatch) Run(ctx context.Context, report func(low bool)) {
 	for {
 		servers, err := w.Raft.Servers()
 		if err == nil {
-			disks := w.ask(ctx, servers)
-			w.noteShort(disks)
+			disks, cutOff := w.ask(ctx, servers)
+			w.noteShort(disks, cutOff)
 			isLow := tooManyLow(disks)
 			if isLow != wasLow && ctx.Err() == nil {
 				w.Log.Warn("the free space of the other voters has changed", "commands_are_taken", !isLow)
@@ -105,14 +106,15 @@ func diskOf(isLow, isShort bool) voterDisk {
 }
 
 // ask returns how the disks of all voters are, by id. This node's own is ample here: it judges that itself.
-func (w *DiskWatch) ask(ctx context.Context, servers []raftnode.Server) map[string]voterDisk {
+// It also returns the voters that lack contact with a majority.
+func (w *DiskWatch) ask(ctx context.Context, servers []raftnode.Server) (disks map[string]voterDisk, cutOff []string) {
 	ctx, cancel := w.Peers.withTimeout(ctx, StatusTimeout, voterIDs(servers)...)
 	defer cancel()
 	var (
 		asking sync.WaitGroup
 		mu     sync.Mutex
 	)
-	disks := make(map[string]voterDisk)
+	disks = make(map[string]voterDisk)
 	for _, sv := range servers {
 		if !votes(sv) {
 			continue
@@ -131,11 +133,14 @@ func (w *DiskWatch) ask(ctx context.Context, servers []raftnode.Server) map[stri
 				mu.Lock()
 				defer mu.Unlock()
 				disks[sv.ID] = diskOfStatus(status)
+				if lacksMajority(status, countVoters(servers)) {
+					cutOff = append(cutOff, sv.ID)
+				}
 			}
 		})
 	}
 	asking.Wait()
-	return disks
+	return disks, cutOff
 }
 
 func diskOfStatus(status *clusterpb.StatusResponse) voterDisk {
@@ -143,7 +148,12 @@ func diskOfStatus(status *clusterpb.StatusResponse) voterDisk {
 }
 
 // noteShort names the voters that have less room than the best of the others: they are not to lead next.
-func (w *DiskWatch) noteShort(disks map[string]voterDisk) {
+// The room of a voter that is cut off does not count, because it would hand leadership back.
+func (w *DiskWatch) noteShort(disks map[string]voterDisk, cutOff []string) {
+	disks = maps.Clone(disks)
+	for _, id := range cutOff {
+		disks[id] = diskUnknown
+	}
 	best := diskUnknown
 	for id, disk := range disks {
 		if id != w.NodeID {

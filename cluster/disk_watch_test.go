@@ -70,9 +70,19 @@ func TestLeaderShortOfDiskHandsOver(t *testing.T) {
 	} {
 		raft := &diskRaft{own: tt.own, transferred: make(chan string, 1)}
 		w := &DiskWatch{NodeID: "n1", Raft: raft, Log: clustertest.Logger(t)}
-		w.noteShort(map[string]voterDisk{"n1": diskAmple, "n2": tt.others[0], "n3": tt.others[1]})
+		w.noteShort(map[string]voterDisk{"n1": diskAmple, "n2": tt.others[0], "n3": tt.others[1]}, nil)
 		if !slices.Equal(raft.short, tt.wantShort) || w.isToHandOver() != tt.want {
 			t.Errorf("%+v beside %v: not to lead are %v, hands over: %t; want %v, %t", tt.own, tt.others, raft.short, w.isToHandOver(), tt.wantShort, tt.want)
 		}
+	}
+}
+
+// A voter that the others cannot use would hand leadership back after half a minute without changes.
+func TestLeaderShortOfDiskPassesOverAVoterThatIsCutOff(t *testing.T) {
+	raft := &diskRaft{own: raftnode.DiskStatus{IsShort: true}}
+	w := &DiskWatch{NodeID: "n1", Raft: raft, Log: clustertest.Logger(t)}
+	w.noteShort(map[string]voterDisk{"n1": diskAmple, "n2": diskAmple, "n3": diskShort}, []string{"n2"})
+	if !slices.Equal(raft.short, []string{"n2"}) || w.isToHandOver() {
+		t.Errorf("not to lead are %v, hands over: %t", raft.short, w.isToHandOver())
 	}
 }

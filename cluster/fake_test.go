@@ -53,6 +53,8 @@ type fakeRaft struct {
 	blind   bool  // knows no leader; guarded by group.mu
 	// silent are the servers that do not answer by Raft; guarded by group.mu.
 	silent map[string]bool
+	// unanswered are the voters that have not answered it for long; guarded by group.mu.
+	unanswered []string
 	// promoted are those that were made voters, in order; guarded by group.mu.
 	promoted []string
 	// trips are what it has measured, and succession what it was told; guarded by group.mu.
@@ -221,6 +223,12 @@ func (r *fakeRaft) RoundTrips() map[string]time.Duration {
 	r.group.mu.Lock()
 	defer r.group.mu.Unlock()
 	return r.trips
+}
+
+func (r *fakeRaft) Unanswered() []string {
+	r.group.mu.Lock()
+	defer r.group.mu.Unlock()
+	return r.unanswered
 }
 
 func (r *fakeRaft) Succession() []string {

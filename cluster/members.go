@@ -46,6 +46,7 @@ func (s *AdminService) Members(ctx context.Context, req *clusterpb.MembersReques
 	noteSilent(out, leader.GetRaftSilent())
 	noteClones(out, leader.GetRefusedClones())
 	noteAddresses(out, told)
+	noteClosedPorts(out, told)
 	return out, nil
 }
 
@@ -59,26 +60,18 @@ func (s *Server) pendingWork() (all []*clusterpb.PendingWork, err error) {
 	return all, err
 }
 
-// noteAddresses says which members tell others a wrong address, and whether others reach the leader, which all need.
+// noteAddresses says which members tell others a wrong address.
 func noteAddresses(out *clusterpb.MembersResponse, told []*clusterpb.StatusResponse) {
 	for i, m := range out.Members {
 		if told[i] == nil || m.Problem != "" {
 			continue
 		}
 		raft, grpc := told[i].GetRaftAddress(), told[i].GetGrpcAddress()
-		var missing []string
-		for j, other := range out.Members {
-			if i != j && m.IsLeader && slices.Contains(told[j].GetUnreached(), m.Id) {
-				missing = append(missing, other.Id)
-			}
-		}
 		switch {
 		case raft != "" && m.RaftAddress != "" && raft != m.RaftAddress:
 			m.Problem = fmt.Sprintf("it wants to be reached at %s by Raft, where the leader does not find it: check raft.advertise", raft)
 		case grpc != "" && m.GrpcAddress != "" && grpc != m.GrpcAddress:
 			m.Problem = fmt.Sprintf("it wants to be reached at %s, where the leader does not find it: check grpc.advertise", grpc)
-		case len(missing) > 0:
-			m.Problem = fmt.Sprintf("%s cannot connect to it at %s: check grpc.advertise and firewalls", strings.Join(missing, ", "), m.GrpcAddress)
 		}
 	}
 }
@@ -167,7 +160,7 @@ func (s *Server) QueryMember(ctx context.Context, m *clusterpb.Member) *clusterp
 	m.SendsDeposits, m.Health, m.Location = status.GetSendsDeposits(), status.GetHealth(), status.GetLocation()
 	m.Certificates, m.Backup, m.Unready = status.GetCertificates(), status.GetBackup(), status.GetUnready()
 	m.Offsite = status.GetOffsite()
-	m.RaftSilent = status.GetFailed() || status.GetStalled()
+	m.RaftSilent = hasLeftRaft(status)
 	if len(m.Unready) > 0 {
 		m.Problem = strings.Join(m.Unready, "; ")
 	}

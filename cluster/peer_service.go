@@ -182,7 +182,7 @@ func (s *Server) statusAbout(nodeID string) (*clusterpb.StatusResponse, error) {
 	resp := &clusterpb.StatusResponse{NodeId: s.nodeID, LeaderId: leaderID, IsLeader: s.raft.IsLeader(),
 		Version: s.version, MinFeatureLevel: registry.MinFeatureLevel, MaxFeatureLevel: s.maxLevel, ClockMs: time.Now().UnixMilli()}
 	resp.GossipAddress, resp.KeepsKeys = s.gossip.Address(), new(s.replicator.keepsKeys())
-	resp.Unreached = s.peers.unreached()
+	s.tellContacts(resp)
 	s.tell(resp)
 	resp.RaftSilent = s.raftSilent()
 	resp.Location = s.location()

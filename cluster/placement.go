@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"cadastre/cluster/clusterpb"
@@ -30,16 +31,20 @@ const (
 // PlacementSettings are what an operator says about a node's place.
 type PlacementSettings struct {
 	Site string
-	// Priority ranks the voters for leading, the highest first; distance decides among equals.
+	// Priority ranks voters with equal contact for leading, the highest first; distance decides among equals.
 	Priority uint32
 	// MoveAfter is DefaultMoveAfter if it is 0.
 	MoveAfter time.Duration
-	// Stay keeps this node from handing over to a better placed voter.
+	// Stay keeps this node from handing over to a better placed voter. It still hands over if it lacks
+	// contact with a majority.
 	Stay bool
 }
 
 // placement is what the server keeps for RunPlacement.
 type placement struct {
+	// contacts is the report of the latest round, or nil while this node makes none.
+	contacts atomic.Pointer[contactReport]
+
 	mu       sync.Mutex
 	settings PlacementSettings
 	chosenAt time.Time // when an operator named this node as leader; zero if none did
@@ -82,23 +87,34 @@ func (s *Server) location() *clusterpb.Location {
 // voters and hands over to a better one. The other voters adopt the leader's ranking for the next
 // election. Because each voter asks all others, it also has a connection to whichever leads next.
 func (s *Server) RunPlacement(ctx context.Context) error {
+	defer s.placement.contacts.Store(nil)
 	var (
+		watch   contactWatch
 		timer   moveTimer
+		retreat retreatTimer
 		ledTerm uint64 // the term that this node led in the previous round, or 0
 	)
 	for pause.For(ctx, min(placementInterval, s.placement.get().MoveAfter/minPlacementLooks)) == nil {
 		servers, err := s.raft.Servers()
-		if err != nil || !slices.Contains(voterIDs(servers), s.nodeID) {
+		voters := voterIDs(servers)
+		if err != nil || !slices.Contains(voters, s.nodeID) {
+			s.placement.contacts.Store(nil)
 			continue
 		}
-		told := s.askVoters(ctx, voterIDs(servers))
+		report := s.findContacts(ctx, &watch, voters)
+		hasMajority := isMajority(len(report.contacts.GetInContact()), len(voters))
+		if hasMajority {
+			retreat = retreatTimer{}
+		}
 		if !s.raft.IsLeader() {
 			if ledTerm != 0 {
 				s.placement.setChosen(time.Time{})
 			}
 			ledTerm = 0
-			if leaderID, _ := s.raft.Leader(); len(told[leaderID].GetSuccession()) > 0 {
-				s.raft.SetSuccession(told[leaderID].GetSuccession())
+			leaderID, _ := s.raft.Leader()
+			retreat.follow(leaderID, s.nodeID)
+			if succession := report.told[leaderID].GetSuccession(); len(succession) > 0 {
+				s.raft.SetSuccession(succession)
 			}
 			continue
 		}
@@ -106,9 +122,27 @@ func (s *Server) RunPlacement(ctx context.Context) error {
 			ledTerm = term
 			timer.beginTerm(time.Now())
 		}
-		s.placeLeader(ctx, &timer, s.contenders(ctx, told))
+		ranked := s.contenders(ctx, report)
+		rank(ranked)
+		s.raft.SetSuccession(contenderIDs(ranked))
+		if !hasMajority {
+			if successor, isDue := retreat.look(time.Now(), s.nodeID, ranked); isDue {
+				s.retreat(ctx, successor, report)
+				continue
+			}
+		}
+		s.placeLeader(ctx, &timer, ranked)
 	}
 	return nil
+}
+
+// findContacts asks all voters once, and keeps the report for this node's status.
+func (s *Server) findContacts(ctx context.Context, watch *contactWatch, voters []string) *contactReport {
+	began := time.Now()
+	answers := s.askVoters(ctx, voters)
+	report := watch.report(s.nodeID, callRound{began: began, ended: time.Now(), answers: answers, raftUnreached: s.raft.Unanswered()})
+	s.placement.contacts.Store(report)
+	return report
 }
 
 // askVoters returns the status of each voter that answers, this node included.
@@ -132,34 +166,46 @@ func (s *Server) askVoters(ctx context.Context, ids []string) map[string]*cluste
 
 // contenders describes how well each voter is suited to lead. It returns them in their present
 // order of succession.
-func (s *Server) contenders(ctx context.Context, told map[string]*clusterpb.StatusResponse) (voters []contender) {
+func (s *Server) contenders(ctx context.Context, report *contactReport) (voters []contender) {
 	leader, err := s.raft.Status()
 	if err != nil {
 		return nil // it has just stopped
 	}
+	told := report.told
+	keepsUp := func(id string) bool { return id == s.nodeID || raftProblem(&leader, raftnode.Server{ID: id}) == nil }
 	order := s.raft.Succession()
 	locations := health.Locations{}
 	var answering []string
 	for _, id := range order {
-		if id == s.nodeID || told[id] != nil && raftProblem(&leader, raftnode.Server{ID: id}) == nil {
+		if told[id] != nil && keepsUp(id) {
 			answering = append(answering, id)
 			locations[id] = told[id].GetLocation()
 		}
 	}
 	return askEach(order, func(id string) contender {
-		c := contender{id: id, priority: locations[id].GetLeaderPriority(), toMajority: locations.ToMajority(id, answering, len(order))}
+		c := contender{
+			id: id, keepsUp: keepsUp(id), isDiskLow: told[id].GetDiskLow(),
+			contacts: report.countContacts(id, s.nodeID), tellsContacts: told[id].GetContacts() != nil,
+			priority: locations[id].GetLeaderPriority(), toMajority: locations.ToMajority(id, answering, len(order)),
+		}
+		if id == s.nodeID {
+			c.isFit = true
+			return c
+		}
+		c.hasKeys = slices.Contains(answering, id) && s.hasOurKeys(ctx, id)
 		// A voter is not fit if it runs an older program, which reports no location. Nor is a voter
 		// that is short of disk space, because it would hand leadership back.
-		c.isFit = id == s.nodeID || c.toMajority > 0 && reachesAll(id, locations[id], answering) &&
-			len(told[id].GetUnready()) == 0 && diskOfStatus(told[id]) == diskAmple && s.hasOurKeys(ctx, id)
+		c.isFit = c.hasKeys && locations[id] != nil && len(told[id].GetUnready()) == 0 && diskOfStatus(told[id]) == diskAmple
 		return c
 	})
 }
 
-// reachesAll reports whether a voter has itself reached all the others over the Raft port. If it
-// became leader, a voter that it cannot reach would be cut off and could take no commands.
-func reachesAll(id string, own *clusterpb.Location, voters []string) bool {
-	return !slices.ContainsFunc(voters, func(other string) bool { return other != id && own.GetRoundTripMicroseconds()[other] == 0 })
+func contenderIDs(voters []contender) []string {
+	ids := make([]string, len(voters))
+	for i, c := range voters {
+		ids[i] = c.id
+	}
+	return ids
 }
 
 // hasOurKeys reports whether a voter could sign all zones that this node can.
@@ -172,25 +218,23 @@ func (s *Server) hasOurKeys(ctx context.Context, nodeID string) bool {
 	if len(own) == 0 {
 		return true
 	}
+	ctx, cancel := s.peers.withTimeout(ctx, StatusTimeout, nodeID)
+	defer cancel()
 	theirs, err := s.peers.keysHeld(ctx, nodeID)
 	return err == nil && !slices.ContainsFunc(own, func(id string) bool { return !slices.Contains(theirs, id) })
 }
 
-// placeLeader sets the order of succession, and hands over if the time has come.
+// placeLeader hands over to a better placed voter if the time has come. The voters are ranked.
 func (s *Server) placeLeader(ctx context.Context, timer *moveTimer, voters []contender) {
-	rank(voters)
-	order := make([]string, len(voters))
-	for i, c := range voters {
-		order[i] = c.id
-	}
-	s.raft.SetSuccession(order)
 	settings := s.placement.get()
 	target := timer.look(time.Now(), s.nodeID, voters, settings.MoveAfter)
 	if target == "" || settings.Stay {
 		return
 	}
+	order := contenderIDs(voters)
 	from, to := voters[slices.Index(order, s.nodeID)], voters[slices.Index(order, target)]
-	s.log.Info("handing leadership to a better placed voter", "to", target, "priority", to.priority, "own_priority", from.priority,
+	s.log.Info("handing leadership to a better placed voter", "to", target, "contacts", to.contacts, "own_contacts", from.contacts,
+		"priority", to.priority, "own_priority", from.priority,
 		"majority_ms", to.toMajority.Milliseconds(), "own_majority_ms", from.toMajority.Milliseconds())
 	if err := s.raft.TransferLeadership(ctx, target); err != nil && ctx.Err() == nil {
 		s.log.Warn("leadership was not handed over", "error", err)

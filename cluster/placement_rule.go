@@ -19,9 +19,18 @@ const (
 
 // contender is a voter as the leader judges it for leading.
 type contender struct {
-	id       string
-	isFit    bool
-	priority uint32
+	id string
+	// isFit says that the voter is healthy in every way. Only such a voter is ever better placed.
+	isFit bool
+	// keepsUp says that it answers the leader by Raft and is not far behind, so that it can take over.
+	keepsUp   bool
+	hasKeys   bool
+	isDiskLow bool
+	// contacts is the number of other voters that it is in contact with. Unless tellsContacts is set,
+	// that is only what the leader can be sure of.
+	contacts      int
+	tellsContacts bool
+	priority      uint32
 	// toMajority is the round trip to its nearest majority; 0 if that is not known.
 	toMajority time.Duration
 }
@@ -31,6 +40,8 @@ func (c contender) isBetterThan(other contender) bool {
 	switch {
 	case !c.isFit || !other.isFit:
 		return c.isFit
+	case c.contacts != other.contacts:
+		return c.contacts > other.contacts
 	case c.priority != other.priority:
 		return c.priority > other.priority
 	default:
@@ -73,18 +84,19 @@ func (m *moveTimer) beginTerm(now time.Time) {
 // includes the leader. after is how long that voter must have been better.
 func (m *moveTimer) look(now time.Time, leaderID string, ranked []contender, after time.Duration) string {
 	target := ""
+	wait := doubled(after, m.failures)
 	if own := slices.IndexFunc(ranked, func(c contender) bool { return c.id == leaderID }); own >= 0 {
 		if at := slices.IndexFunc(ranked, func(c contender) bool { return c.isBetterThan(ranked[own]) }); at >= 0 {
 			target = ranked[at].id
+			// The voters learn one after the other that a node has gone or has come back.
+			if ranked[at].contacts > ranked[own].contacts {
+				wait = max(wait, contactsSettleAfter)
+			}
 		}
 	}
 	if target != m.target {
 		m.target = target
 		m.since = now
-	}
-	wait := after
-	for range m.failures {
-		wait = min(2*wait, max(after, maxMoveAfter))
 	}
 	if now.Sub(m.since) < wait {
 		return ""
@@ -97,4 +109,13 @@ func (m *moveTimer) look(now time.Time, leaderID string, ranked []contender, aft
 func (m *moveTimer) failed(now time.Time) {
 	m.since = now
 	m.failures++
+}
+
+// doubled returns a wait that was doubled so many times, but not beyond maxMoveAfter.
+func doubled(wait time.Duration, times int) time.Duration {
+	limit := max(wait, maxMoveAfter)
+	for range times {
+		wait = min(2*wait, limit)
+	}
+	return wait
 }

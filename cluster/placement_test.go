@@ -15,6 +15,11 @@ func placed(id string, priority uint32, ms int) contender {
 	return contender{id: id, isFit: true, priority: priority, toMajority: time.Duration(ms) * time.Millisecond}
 }
 
+func inContact(c contender, contacts int) contender {
+	c.contacts = contacts
+	return c
+}
+
 func TestWhoIsBetterPlaced(t *testing.T) {
 	for _, tt := range []struct {
 		name          string
@@ -29,6 +34,9 @@ func TestWhoIsBetterPlaced(t *testing.T) {
 		{"the leader is not measured", placed("b", 0, 20), placed("a", 0, 0), false},
 		{"preferred but distant", placed("b", 1, 150), placed("a", 0, 80), true},
 		{"near but not preferred", placed("b", 0, 80), placed("a", 1, 150), false},
+		{"more contact, but distant and not preferred", inContact(placed("b", 0, 150), 2), inContact(placed("a", 1, 80), 1), true},
+		{"near and preferred, but less contact", inContact(placed("b", 1, 80), 1), inContact(placed("a", 0, 150), 2), false},
+		{"more contact but unfit", contender{id: "b", contacts: 2}, inContact(placed("a", 0, 150), 1), false},
 		{"preferred but unfit", contender{id: "b", priority: 9}, placed("a", 0, 150), false},
 	} {
 		if got := tt.other.isBetterThan(tt.leader); got != tt.want {
@@ -80,30 +88,53 @@ func TestLeaderReturnsLaterToAVoterThatKeepsFailing(t *testing.T) {
 	}
 }
 
-// The link between n1 and n3 is cut. While n2 leads, all three work.
-func TestLeaderDoesNotGoWhereItWouldCutAVoterOff(t *testing.T) {
-	const ms = time.Millisecond
+// The leader may learn some seconds before the others that a node has gone.
+func TestMoreContactMustLastLongerThanNewsTakes(t *testing.T) {
+	voters := []contender{inContact(placed("n2", 0, 80), 2), inContact(placed("n1", 0, 80), 1)}
+	for after, want := range map[time.Duration]time.Duration{time.Second: 15 * time.Second, time.Minute: time.Minute} {
+		var timer moveTimer
+		start := time.Now()
+		waited := time.Duration(0)
+		for timer.look(start.Add(waited), "n1", voters, after) == "" {
+			waited += time.Second
+		}
+		if waited != want {
+			t.Errorf("with move_after %s the leader moves after %s, want %s", after, waited, want)
+		}
+	}
+}
+
+// n2 leads, and n1 is preferred.
+func TestLeaderGoesWhereItCutsNoVoterOff(t *testing.T) {
 	c := startFakeCluster(t, "n2", "n1", "n2", "n3")
+	ids := []string{"n1", "n2", "n3"}
 	c.nodes["n1"].server.SetPlacement(PlacementSettings{Priority: 1})
 	for _, tt := range []struct {
-		name   string
-		n1, n3 map[string]time.Duration
-		silent []string
-		isFit  bool
+		name       string
+		unanswered map[string][]string
+		want       string
 	}{
-		{"the link works", map[string]time.Duration{"n2": ms, "n3": ms}, map[string]time.Duration{"n1": ms, "n2": ms}, nil, true},
-		{"it is cut", map[string]time.Duration{"n2": ms}, map[string]time.Duration{"n2": ms}, nil, false},
-		{"only n3 can connect", map[string]time.Duration{"n2": ms}, map[string]time.Duration{"n1": ms, "n2": ms}, nil, false},
-		{"n3 is down for all", map[string]time.Duration{"n2": ms}, nil, []string{"n3"}, true},
+		{"all links work", nil, "n1"},
+		{"the link between n1 and n3 is cut", map[string][]string{"n1": {"n3"}, "n3": {"n1"}}, "n2"},
+		{"only n3 can connect", map[string][]string{"n1": {"n3"}}, "n2"},
+		{"n3 is down for all", map[string][]string{"n1": {"n3"}, "n2": {"n3"}}, "n1"},
+		{"only n3 can connect to both others", map[string][]string{"n1": {"n3"}, "n2": {"n1"}}, "n3"},
 	} {
 		c.group.mu.Lock()
-		c.rafts["n1"].trips, c.rafts["n2"].trips, c.rafts["n3"].trips = tt.n1, map[string]time.Duration{"n1": ms, "n3": ms}, tt.n3
+		for id, r := range c.rafts {
+			r.unanswered = tt.unanswered[id]
+		}
 		c.group.mu.Unlock()
-		c.rafts["n2"].setSilent(tt.silent...)
-		leader, ctx := c.nodes["n2"].server, clustertest.Context(t)
-		voters := leader.contenders(ctx, leader.askVoters(ctx, []string{"n1", "n2", "n3"}))
-		if n1 := voters[0]; n1.id != "n1" || n1.isFit != tt.isFit {
-			t.Errorf("%s: the preferred voter is judged as %+v, want fit: %t", tt.name, n1, tt.isFit)
+		c.rafts["n2"].setSilent(tt.unanswered["n2"]...)
+		ctx := clustertest.Context(t)
+		var report *contactReport
+		for _, id := range []string{"n1", "n3", "n2"} {
+			report = c.nodes[id].server.findContacts(ctx, &contactWatch{}, ids)
+		}
+		voters := c.nodes["n2"].server.contenders(ctx, report)
+		rank(voters)
+		if voters[0].id != tt.want {
+			t.Errorf("%s: the voters are ranked as %+v, want %s first", tt.name, voters, tt.want)
 		}
 	}
 }

@@ -42,6 +42,8 @@ type Raft interface {
 	ReadIndexFor(ctx context.Context, callerID string, callerTerm uint64) (uint64, error)
 	// RoundTrips returns the round trips that this node has measured, by node id.
 	RoundTrips() map[string]time.Duration
+	// Unanswered returns the voters whose Raft ports have not answered this node for some seconds.
+	Unanswered() []string
 	// Succession is the order in which the voters are to lead next.
 	Succession() []string
 	SetSuccession(ids []string)

@@ -130,9 +130,11 @@ func (n *Node) pingVoters(r *raft.Raft, t *peerTransport) {
 // ping changes nothing there.
 func (t *peerTransport) ping(id raft.ServerID, target raft.ServerAddress) {
 	began := time.Now()
+	t.open.begin(id, began)
 	err := t.NetworkTransport.AppendEntries(id, dialTarget(id, target), &raft.AppendEntriesRequest{}, &raft.AppendEntriesResponse{})
 	if err != nil && err.Error() == raft.ErrUnsupportedProtocol.Error() { // errors travel as text
 		t.trips.note(id, time.Since(began))
+		t.open.answered(id)
 	}
 }
 

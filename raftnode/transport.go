@@ -60,6 +60,7 @@ type peerTransport struct {
 
 	dialer pipelineDialer
 	trips  roundTrips
+	open   openCalls
 	// askInTurn is Node.askInTurn.
 	askInTurn func(own *raft.RequestPreVoteRequest, ask func() bool) bool
 
@@ -118,10 +119,12 @@ func (t *peerTransport) AppendEntries(id raft.ServerID, target raft.ServerAddres
 	isHeartbeat, began := len(args.Entries) == 0 && args.PrevLogEntry == 0, time.Now()
 	if isHeartbeat {
 		t.dialer.noteAddress(id, target)
+		t.open.begin(id, began)
 	}
 	err := t.NetworkTransport.AppendEntries(id, dialTarget(id, target), args, resp)
 	if err == nil && isHeartbeat {
 		t.trips.note(id, time.Since(began))
+		t.open.answered(id)
 	}
 	if err == nil {
 		err = t.confirmAhead(id, target, args, resp)

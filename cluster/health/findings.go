@@ -88,42 +88,6 @@ func (r *Reading) Findings(now time.Time) []Finding {
 	return list.sorted()
 }
 
-// quorumFindings reports a cluster that has no leader, or that one more failure would stop.
-func (r *Reading) quorumFindings(list *findingList) {
-	up, voters := r.Voters()
-	majority := voters/2 + 1
-	switch {
-	case !r.HasLeader():
-		advice := `bring voters back; if they are lost permanently, see docs/operators/emergencies.md, "Lost quorum"`
-		for _, m := range r.Members.GetMembers() {
-			if r.explainsNoLeader(m) {
-				list.add(draft{topic: TopicNode, kind: "NodeProblem", urgency: Now, about: m.GetId(), text: m.GetProblem()})
-				advice = "remove the cause above, and leave the nodes running meanwhile; see docs/operators/emergencies.md"
-			}
-		}
-		list.add(draft{
-			topic: TopicVoters, kind: "NoLeader", alert: "CadastreNoLeader",
-			urgency: Now, about: "cluster",
-			text:    fmt.Sprintf("no leader: nothing can be registered; %d of %d voters are up", up, voters),
-			command: advice,
-		})
-	case voters > 1 && up <= majority && up < voters:
-		list.add(draft{
-			topic: TopicVoters, kind: "VoterMissing", alert: "CadastreVoterMissing",
-			urgency: Now, about: "cluster",
-			text:    "registrations stop if one more voter fails",
-			command: "bring the missing voter back, or replace it: " + addMemberCommand,
-		})
-	case voters < 3:
-		list.add(draft{
-			topic: TopicVoters, kind: "FewVoters",
-			urgency: Soon, about: "cluster",
-			text:    "with fewer than three voters, registrations stop if one fails",
-			command: addMemberCommand,
-		})
-	}
-}
-
 // unreadFindings reports each part of the status that could not be read.
 func (r *Reading) unreadFindings(list *findingList) {
 	for _, part := range slices.Sorted(maps.Keys(r.Unread)) {
@@ -205,14 +169,19 @@ func (r *Reading) nodeFindings(now time.Time, list *findingList) {
 	newest := r.NewestIndex()
 	for _, m := range r.Members.GetMembers() {
 		if !m.GetReachable() {
+			text := "does not answer: " + m.GetProblem()
 			advice := "look at its log"
-			if r.HasLeader() { // without a leader, the node that judges may be the node that is cut off
+			switch {
+			case m.GetRunsUnreached():
+				text = "runs, but " + m.GetProblem()
+				advice = ""
+			case r.HasLeader() && !m.GetIsLeader(): // otherwise the node that judges may be the node that is cut off
 				advice += "; if it is lost: cadastre cluster remove " + m.GetId()
 			}
 			list.add(draft{
 				topic: TopicNode, kind: "NodeDown", alert: "CadastreNodeDown",
 				urgency: Soon, about: m.GetId(),
-				text:    "does not answer: " + m.GetProblem(),
+				text:    text,
 				command: advice,
 			})
 			continue

@@ -17,7 +17,7 @@ const printsNoCommand = "it prints no command"
 // and runs. A rule of metricRules needs an entry only if it prints a command.
 var untriedRemedies = map[string][]string{
 	printsNoCommand: {
-		"NoLeader", "NodeProblem", "NodeLags", "DiskLow", "ClocksDiffer", "TwoLeaders", "Unread", "BackupMissing",
+		"NoLeader", "CutOff", "NodeProblem", "NodeLags", "DiskLow", "ClocksDiffer", "TwoLeaders", "Unread", "BackupMissing",
 		"EscrowNoSender", "SecondaryAhead", "HeartbeatFails", "NoAlarms", "PinnedCertificate", "APIToken", "EscrowKey",
 		"OffsiteFails", "OffsiteStale", "OffsiteStopped", "ParentUnwatched",
 	},
