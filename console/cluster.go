@@ -108,6 +108,10 @@ func (c *clusterState) headline(findings []health.Finding, isReadOnly bool) stri
 	_, voters := c.Voters()
 	urgent := slices.IndexFunc(findings, func(f health.Finding) bool { return f.Urgency == health.Now && f.Topic != health.TopicVoters })
 	switch {
+	case c.Members.GetOthersLeaderId() != "":
+		return "Nothing can be registered through this node: it is cut off from the leader"
+	case c.CutOff() != "":
+		return "Calls between the nodes fail: " + c.CutOff()
 	case c.Members.GetLeaderId() == "" || isReadOnly:
 		return "Nothing can be registered: the voters do not reach each other"
 	case c.IsLowOnDisk():
