@@ -2,7 +2,7 @@
 # test/archtest/checks_test.go fails if a test or a target belongs to neither.
 
 # Tests with these names are left out of `make test`. Each has another target.
-OTHER_TESTS := ^Test(Story|Escrow|Migration|Bench|Make|Observers|(Accessibility|Package|Installed|Unattended|UnderSystemd|RecoveryFromS3|Zonemaster|ICANNsTool)$$)
+OTHER_TESTS := ^Test(Story|Escrow|Migration|Bench|Make|Observers|CutsOf|(Accessibility|Package|Installed|Unattended|UnderSystemd|RecoveryFromS3|Zonemaster|ICANNsTool)$$)
 
 # The time limit for the tests of one package, on a busy machine.
 TEST_TIMEOUT := 60m
@@ -160,7 +160,7 @@ generate-check: generators ## Check that the protobuf code is what `make generat
 # The other checks.
 
 # The parts of check-all. Each is also a target. Those with new seeds come first, since they are the most likely to fail.
-PARTS := simulation model promises customers imports undo people zones observers unattended later long-stories race race-stories test-escrow test-migration test-night package-test test-systemd test-container \
+PARTS := simulation model promises customers imports undo people zones observers cuts unattended later long-stories race race-stories test-escrow test-migration test-night package-test test-systemd test-container \
   test-recovery dns-diff fuzz-short fuzz-responder zone-years work test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
 # The stories that check-all runs under the race detector: parts of their names.
 RACE_STORIES := APIOnThreeNodes IncrementalBackup NodeRebuild OpenID MailAfterARestore RealChildren RealCluster RealNode RealReplica RaiseLevelAsks \
@@ -172,7 +172,7 @@ SHORT_SIZES := SIMULATION_COMMANDS=50000 MODEL_COMMANDS=2000 FUZZ_TIME=5s MUTATI
 # These parts run beside the others, because most parts leave a processor idle much of the time.
 SECOND_LANE := race race-stories simulation model fuzz-short fuzz-responder zone-years work
 # These judge how long writes stop, so they run alone, at the end.
-TIMED_PARTS := test-night soak-%
+TIMED_PARTS := cuts test-night soak-%
 CHECK_LOGS := bin/check-all
 
 .PHONY: check-all
@@ -316,6 +316,11 @@ zones: test-program ## Registrars and an operator work on two signed zones, for 
 .PHONY: observers
 observers: test-program ## Status must explain what Unbound and a registrar see of random faults, for the first of the SEEDS; then 400 days with a monitor; needs root on Linux.
 	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-count 1 -run '^TestObservers' ./test/e2e -observer-seed $$seed)
+
+.PHONY: cuts
+cuts: test-program ## Close ports in every way among three voters, and in 30 ways among five from the first of the SEEDS on; needs root on Linux.
+	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; \
+	  $(call go-test,-count 1 -run '^TestCutsOf' -parallel $$(($(PROCESSORS) * 2)) ./test/faults -cut-seed $$seed)
 
 UNATTENDED_YEARS ?= 11
 
