@@ -9,9 +9,9 @@ import (
 	"cadastre/registry"
 )
 
-// maxSettleWait bounds how long a long view waits for the disk before it begins. A node whose log
-// needs that long for a write has left Raft. With the 32 seconds that a read may wait for the leader's
-// changes, a command ends within 40 seconds.
+// maxSettleWait bounds how long a long view waits for a sync of the disk before it begins. A node whose
+// log needs that long for a write has left Raft. With the 32 seconds that a read may wait for the
+// leader's changes, a command on a disk that hangs ends within 40 seconds.
 const maxSettleWait = 6 * time.Second
 
 // settled tracks whether the zones of the state are on disk. Commits are not synced, and a node
@@ -22,12 +22,16 @@ type settled struct {
 	// started and committed count the commits that changed a zone. synced is how many of those
 	// commits are on disk.
 	started, committed, synced atomic.Uint64
-	// turn holds a token while a long view's sync is under way. A sync on a disk that hangs cannot be
-	// ended, so no second one is started beside it.
-	turn chan struct{}
+	// syncing is the sync that long views wait for, or nil. They share it, because a sync on a disk
+	// that hangs cannot be ended.
+	syncing atomic.Pointer[zoneSync]
 }
 
-func (s *settled) isOnDisk() bool { return s.synced.Load() >= s.started.Load() }
+// zoneSync is a call of SettleZones in the background. err may be read once done is closed.
+type zoneSync struct {
+	done chan struct{}
+	err  error
+}
 
 // commit calls the function commit, which commits a transaction, and counts the commit if the
 // transaction changes a zone.
@@ -48,7 +52,7 @@ func (s *settled) commit(m *txCache, commit func() error) error {
 func (s *Store) SettleZones() error {
 	s.dbMu.RLock()
 	defer s.dbMu.RUnlock()
-	if s.settled.isOnDisk() {
+	if s.settled.synced.Load() >= s.settled.started.Load() {
 		return nil
 	}
 	committed := s.settled.committed.Load()
@@ -63,30 +67,48 @@ func (s *Store) SettleZones() error {
 	}
 }
 
-// awaitSettled is SettleZones that gives up after maxSettleWait, or when ctx ends.
+// awaitSettled is SettleZones that gives up when a sync takes longer than maxSettleWait, or when ctx ends.
 func (s *Store) awaitSettled(ctx context.Context) error {
-	if s.settled.isOnDisk() {
-		return nil
-	}
-	limit := time.NewTimer(maxSettleWait)
-	defer limit.Stop()
-	turn := s.settled.turn
-	done := make(chan error, 1)
-	for {
-		select {
-		case turn <- struct{}{}:
-			turn = nil
-			go func() {
-				defer func() { <-s.settled.turn }()
-				done <- s.SettleZones()
-			}()
-		case err := <-done:
-			return err
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-limit.C:
-			reason := fmt.Sprintf("this node's disk has not answered for %s; ask another node, and see: cadastre status", maxSettleWait)
-			return &registry.Error{Code: registry.CodeUnavailable, Reason: reason}
+	shown := s.settled.started.Load()
+	// The first sync may have begun too early. The second has begun after this call.
+	for range 2 {
+		if s.settled.synced.Load() >= shown {
+			break
 		}
+		if err := s.joinZoneSync().wait(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// joinZoneSync returns the sync that is under way, and starts one if there is none.
+func (s *Store) joinZoneSync() *zoneSync {
+	for {
+		if running := s.settled.syncing.Load(); running != nil {
+			return running
+		}
+		next := &zoneSync{done: make(chan struct{})}
+		if !s.settled.syncing.CompareAndSwap(nil, next) {
+			continue
+		}
+		go func() {
+			next.err = s.SettleZones()
+			s.settled.syncing.Store(nil)
+			close(next.done)
+		}()
+		return next
+	}
+}
+
+func (z *zoneSync) wait(ctx context.Context) error {
+	select {
+	case <-z.done:
+		return z.err
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(maxSettleWait):
+		reason := fmt.Sprintf("this node's disk has not answered for %s; ask another node", maxSettleWait)
+		return &registry.Error{Code: registry.CodeUnavailable, Reason: reason}
 	}
 }

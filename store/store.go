@@ -159,7 +159,6 @@ func newStore(baseDir string, sizes Sizes) *Store {
 	return &Store{
 		baseDir: baseDir, sizes: sizes, rows: newRowCache(sizes.Rows),
 		changes: openChangeLog(baseDir, changeLogName), unsent: openChangeLog(baseDir, unsentLogName),
-		settled: settled{turn: make(chan struct{}, 1)},
 	}
 }
 

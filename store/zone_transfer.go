@@ -18,7 +18,7 @@ type longViews struct {
 
 // LongView is View for a reader that may take long, such as one that waits for a network. The context of fn ends when
 // ctx does or when the state is to be replaced or closed; fn must return soon then. The zones that it shows are on disk.
-// If the disk does not confirm that within maxSettleWait, the error is a *registry.Error of CodeUnavailable.
+// If a sync for that takes longer than maxSettleWait, the error is a *registry.Error of CodeUnavailable.
 func (s *Store) LongView(ctx context.Context, fn func(ctx context.Context, tx *ReadTx) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
