@@ -82,7 +82,8 @@ type peerConn struct {
 	address string
 	usedAt  time.Time
 	// failure is why the connection was given up, at failedAt; nil while it may be used.
-	failure  error
+	failure error
+	// failedAt is taken over by the next connection, so that the node counts as unreached while that is being made.
 	failedAt time.Time
 }
 
@@ -191,7 +192,8 @@ func (p *Peers) cached(nodeID string) (*peerConn, error) {
 	if p.closed {
 		return nil, errStopping()
 	}
-	failedAt := ""
+	failedAddress := ""
+	var failedAt time.Time
 	if c, ok := p.conns[nodeID]; ok {
 		if c.failure == nil {
 			c.usedAt = time.Now()
@@ -201,10 +203,11 @@ func (p *Peers) cached(nodeID string) (*peerConn, error) {
 			return nil, c.failure
 		}
 		delete(p.conns, nodeID)
-		failedAt = c.address
+		failedAddress = c.address
+		failedAt = c.failedAt
 	}
 	address, ok := p.address(nodeID)
-	if ok && address == failedAt && p.HeardAt != nil {
+	if ok && address == failedAddress && p.HeardAt != nil {
 		address = cmp.Or(p.HeardAt(nodeID), address)
 	}
 	if !ok || address == "" {
@@ -216,7 +219,7 @@ func (p *Peers) cached(nodeID string) (*peerConn, error) {
 		return nil, &notConnectedError{nodeID: nodeID, address: address, reason: err.Error()}
 	}
 	p.makeRoom()
-	c := &peerConn{conn: conn, trouble: trouble, address: address, usedAt: time.Now()}
+	c := &peerConn{conn: conn, trouble: trouble, address: address, usedAt: time.Now(), failedAt: failedAt}
 	p.conns[nodeID] = c
 	return c, nil
 }
@@ -255,7 +258,7 @@ func (p *Peers) unreached() (ids []string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for id, c := range p.conns {
-		if c.failure != nil && time.Since(c.failedAt) < unreachedFor {
+		if time.Since(c.failedAt) < unreachedFor && c.conn.GetState() != connectivity.Ready {
 			ids = append(ids, id)
 		}
 	}

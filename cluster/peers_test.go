@@ -95,6 +95,33 @@ func TestCallersThatGiveUpLeaveTheConnection(t *testing.T) {
 	}
 }
 
+// TestNodeStaysUnreachedWhileTheNextAttemptHangs: behind a firewall, an attempt is nearly always under way.
+func TestNodeStaysUnreachedWhileTheNextAttemptHangs(t *testing.T) {
+	ca := clustertest.NewCA(t)
+	server := clustertest.Credentials(t, ca, identity.KindNode, "n2")
+	listener := &heldListener{Listener: clustertest.Listen(t), open: make(chan struct{}), closed: make(chan struct{})}
+	startNode(t, server, clustertest.OpenStore(t, t.TempDir()), &fakeRaft{group: &fakeGroup{}, id: "n2"}, NewPeers(server, nil), listener)
+	address := freeport.Address(t)
+	peers := NewPeers(clustertest.Credentials(t, ca, identity.KindNode, "n1"), func(string) (string, bool) { return address, true })
+	defer func() { _ = peers.Close() }()
+	if _, err := peers.Client(clustertest.Context(t), "n2"); err == nil {
+		t.Fatal("a closed port answers")
+	}
+	address = listener.Addr().String()
+	clustertest.Eventually(t, "the next attempt begins", func() bool {
+		_, err := peers.cached("n2")
+		return err == nil
+	})
+	if got := peers.unreached(); len(got) != 1 {
+		t.Errorf("during the next attempt, unreached are %v", got)
+	}
+	close(listener.open)
+	clustertest.Eventually(t, "the node is reached", func() bool {
+		_, err := peers.Client(clustertest.Context(t), "n2")
+		return err == nil && len(peers.unreached()) == 0
+	})
+}
+
 // TestFailedConnectionIsNotTriedByEveryCall: nobody listens, and callers ask without a pause.
 func TestFailedConnectionIsNotTriedByEveryCall(t *testing.T) {
 	closed := freeport.Address(t)
