@@ -39,18 +39,19 @@ func noteClosedPorts(out *clusterpb.MembersResponse, told []*clusterpb.StatusRes
 			continue
 		}
 		adminCallers := calls.failingToAdmin(m.Id)
+		raftCallers := calls.failingToRaft(m.Id)
 		if own == nil {
-			m.RunsUnreached = slices.Contains(adminCallers, out.AnsweredBy) && calls.showsLife(m)
-			if !m.RunsUnreached {
+			if !slices.Contains(adminCallers, out.AnsweredBy) || !calls.showsLife(m) {
 				continue
 			}
 			m.Problem = "" // the error of this one call, which the next sentence includes
 		}
+		m.HasClosedPort = len(adminCallers)+len(raftCallers) > 0
 		if len(adminCallers) > 0 {
 			addProblem(m, fmt.Sprintf("%s cannot connect to its admin port at %s: check grpc.advertise and firewalls",
 				strings.Join(adminCallers, ", "), m.GrpcAddress))
 		}
-		if raftCallers := calls.failingToRaft(m.Id); len(raftCallers) > 0 {
+		if len(raftCallers) > 0 {
 			addProblem(m, fmt.Sprintf("%s cannot connect to its Raft port at %s: check raft.advertise and firewalls",
 				strings.Join(raftCallers, ", "), m.RaftAddress))
 		}
@@ -123,7 +124,7 @@ func (c *memberCalls) showsLife(m *clusterpb.Member) bool {
 		return true
 	}
 	for _, other := range c.told {
-		if slices.Contains(other.GetContacts().GetAnswering(), m.Id) {
+		if slices.Contains(other.GetContacts().GetHeard(), m.Id) {
 			return true
 		}
 	}

@@ -46,7 +46,7 @@ func (c closedCluster) statusOf(id string, now time.Time) *clusterpb.StatusRespo
 		if c.fails(c.admin, id, other) {
 			status.Unreached = append(status.Unreached, other)
 		} else if other != id {
-			status.Contacts.Answering = append(status.Contacts.Answering, other)
+			status.Contacts.Heard = append(status.Contacts.Heard, other)
 		}
 		if c.fails(c.raft, id, other) {
 			status.Contacts.RaftUnreached = append(status.Contacts.RaftUnreached, other)
@@ -108,7 +108,11 @@ func TestFindingsWhileCallsFail(t *testing.T) {
 			want: []string{"n2 is cut off from the leader n1; 2 of 3 voters"}, never: []string{"cluster remove"},
 		},
 		{
-			name: "which is no emergency for the others", cluster: closedCluster{voters: 3, admin: []string{"n2>n1"}}, at: "n3",
+			name: "it can call nobody", cluster: closedCluster{voters: 3, admin: []string{"n2>n1", "n2>n3"}}, at: "n2", isAlarm: true,
+			want: []string{"n2 is cut off from the leader n1; ask another node"}, never: []string{"cluster remove", "of 3 voters"},
+		},
+		{
+			name: "one such follower is no emergency for the others", cluster: closedCluster{voters: 3, admin: []string{"n2>n1"}}, at: "n3",
 			want: []string{"soon NodeProblem/n1: n2 cannot connect to its admin port"},
 		},
 		{

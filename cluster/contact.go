@@ -3,6 +3,7 @@ package cluster
 import (
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"cadastre/cluster/clusterpb"
@@ -41,6 +42,30 @@ type callRound struct {
 	// answers has an entry for each voter, which is nil if the voter did not answer.
 	answers       map[string]*clusterpb.StatusResponse
 	raftUnreached []string
+	// calledAt is when each node last asked this one for its status.
+	calledAt map[string]time.Time
+}
+
+// callers holds when each node last asked this one for its status. That is the only sign of life of a
+// voter that nobody can call. The zero value is ready.
+type callers struct {
+	mu sync.Mutex
+	at map[string]time.Time
+}
+
+func (c *callers) note(nodeID string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.at == nil || len(c.at) > maxPeerConns {
+		c.at = make(map[string]time.Time)
+	}
+	c.at[nodeID] = time.Now()
+}
+
+func (c *callers) latest() map[string]time.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return maps.Clone(c.at)
 }
 
 // report records a round of the voter ownID, and returns what follows from it.
@@ -58,12 +83,17 @@ func (w *contactWatch) report(ownID string, round callRound) *contactReport {
 		switch {
 		case round.answers[id] != nil:
 			last = lastAnswer{status: round.answers[id]}
-			out.contacts.Answering = append(out.contacts.Answering, id)
+			out.contacts.Heard = append(out.contacts.Heard, id)
 		case last.failingSince.IsZero():
 			last.failingSince = round.began
 		case round.ended.Sub(last.failingSince) >= raftnode.UnansweredAfter:
 			last.status = nil
 			out.unreached = append(out.unreached, id)
+			// A call from about the time of the first failure may have been the voter's last.
+			calledAt := round.calledAt[id]
+			if calledAt.Sub(last.failingSince) > placementInterval && round.ended.Sub(calledAt) < contactsSettleAfter {
+				out.contacts.Heard = append(out.contacts.Heard, id)
+			}
 		}
 		remembered[id] = last
 		out.told[id] = last.status

@@ -39,8 +39,8 @@ func TestContactNeedsCallsBothWays(t *testing.T) {
 		report := watch.report("n1", callRound{began: now, ended: now, answers: answers, raftUnreached: step.raftUnreached})
 		isInContact := slices.Equal(report.contacts.GetInContact(), []string{"n2"})
 		isUnreached := slices.Equal(report.unreached, []string{"n2"})
-		isAnswering := slices.Equal(report.contacts.GetAnswering(), []string{"n2"})
-		if isInContact != step.isInContact || isUnreached != step.isUnreached || isAnswering != (step.n2 != nil) {
+		isHeard := slices.Equal(report.contacts.GetHeard(), []string{"n2"})
+		if isInContact != step.isInContact || isUnreached != step.isUnreached || isHeard != (step.n2 != nil) {
 			t.Errorf("%s: the contacts are %v, and unreached are %v", step.name, report.contacts, report.unreached)
 		}
 	}
@@ -65,6 +65,30 @@ func TestEarlierReleaseChangesNoCountOfContacts(t *testing.T) {
 		}
 		if got := report.countContacts("n2", "n1"); got != tt.want {
 			t.Errorf("%s: n2 has %d contacts, want %d", tt.name, got, tt.want)
+		}
+	}
+}
+
+// n2 stops answering at second 0.
+func TestVoterThatGoesOnCallingIsHeard(t *testing.T) {
+	start := time.Now()
+	at := func(second int) time.Time { return start.Add(time.Duration(second) * time.Second) }
+	for _, tt := range []struct {
+		name          string
+		lastCall, now int
+		isHeard       bool
+	}{
+		{"it has died", 0, 6, false},
+		{"its port is closed", 5, 6, true},
+		{"its rounds are slow", 50, 58, true},
+		{"it has died behind the closed port", 30, 58, false},
+	} {
+		var watch contactWatch
+		answers := map[string]*clusterpb.StatusResponse{"n1": {}, "n2": nil}
+		watch.report("n1", callRound{began: at(0), ended: at(2), answers: answers})
+		report := watch.report("n1", callRound{began: at(tt.now - 2), ended: at(tt.now), answers: answers, calledAt: map[string]time.Time{"n2": at(tt.lastCall)}})
+		if isHeard := len(report.contacts.GetHeard()) > 0; isHeard != tt.isHeard {
+			t.Errorf("%s: it is heard: %t", tt.name, isHeard)
 		}
 	}
 }

@@ -170,7 +170,8 @@ func (s *peerService) Removed(ctx context.Context, req *clusterpb.RemovedRequest
 }
 
 // Status tells how far this node is.
-func (s *peerService) Status(_ context.Context, req *clusterpb.StatusRequest) (*clusterpb.StatusResponse, error) {
+func (s *peerService) Status(ctx context.Context, req *clusterpb.StatusRequest) (*clusterpb.StatusResponse, error) {
+	s.placement.callers.note(Caller(ctx).Name)
 	return s.statusFor(req)
 }
 

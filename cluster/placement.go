@@ -44,6 +44,7 @@ type PlacementSettings struct {
 type placement struct {
 	// contacts is the report of the latest round, or nil while this node makes none.
 	contacts atomic.Pointer[contactReport]
+	callers  callers
 
 	mu       sync.Mutex
 	settings PlacementSettings
@@ -140,7 +141,9 @@ func (s *Server) RunPlacement(ctx context.Context) error {
 func (s *Server) findContacts(ctx context.Context, watch *contactWatch, voters []string) *contactReport {
 	began := time.Now()
 	answers := s.askVoters(ctx, voters)
-	report := watch.report(s.nodeID, callRound{began: began, ended: time.Now(), answers: answers, raftUnreached: s.raft.Unanswered()})
+	report := watch.report(s.nodeID, callRound{
+		began: began, ended: time.Now(), answers: answers, raftUnreached: s.raft.Unanswered(), calledAt: s.placement.callers.latest(),
+	})
 	s.placement.contacts.Store(report)
 	return report
 }

@@ -2302,8 +2302,8 @@ type Contacts struct {
 	// The voters that could use this one as their leader: it can call both of their ports, and they
 	// can call its admin port.
 	InContact []string `protobuf:"bytes,1,rep,name=in_contact,json=inContact,proto3" json:"in_contact,omitempty"`
-	// The voters that answered its latest call to their admin ports.
-	Answering []string `protobuf:"bytes,2,rep,name=answering,proto3" json:"answering,omitempty"`
+	// The voters that answered its latest call to their admin ports, or that go on calling it.
+	Heard []string `protobuf:"bytes,2,rep,name=heard,proto3" json:"heard,omitempty"`
 	// The voters whose Raft ports have not answered it for some seconds.
 	RaftUnreached []string `protobuf:"bytes,3,rep,name=raft_unreached,json=raftUnreached,proto3" json:"raft_unreached,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -2347,9 +2347,9 @@ func (x *Contacts) GetInContact() []string {
 	return nil
 }
 
-func (x *Contacts) GetAnswering() []string {
+func (x *Contacts) GetHeard() []string {
 	if x != nil {
-		return x.Answering
+		return x.Heard
 	}
 	return nil
 }
@@ -6603,8 +6603,8 @@ type Member struct {
 	RaftSilent bool `protobuf:"varint,16,opt,name=raft_silent,json=raftSilent,proto3" json:"raft_silent,omitempty"`
 	// The node takes no changes, because it does not hear the cluster's leader or cannot call it.
 	CutOff bool `protobuf:"varint,1846,opt,name=cut_off,json=cutOff,proto3" json:"cut_off,omitempty"`
-	// The node did not answer, but other calls show that it runs.
-	RunsUnreached bool `protobuf:"varint,1847,opt,name=runs_unreached,json=runsUnreached,proto3" json:"runs_unreached,omitempty"`
+	// The node runs, even if it did not answer, but some node cannot call its Raft or admin port.
+	HasClosedPort bool `protobuf:"varint,1847,opt,name=has_closed_port,json=hasClosedPort,proto3" json:"has_closed_port,omitempty"`
 	// What the node says of itself, see StatusResponse.
 	Version       string `protobuf:"bytes,200,opt,name=version,proto3" json:"version,omitempty"`
 	DiskLow       bool   `protobuf:"varint,201,opt,name=disk_low,json=diskLow,proto3" json:"disk_low,omitempty"`
@@ -6778,9 +6778,9 @@ func (x *Member) GetCutOff() bool {
 	return false
 }
 
-func (x *Member) GetRunsUnreached() bool {
+func (x *Member) GetHasClosedPort() bool {
 	if x != nil {
-		return x.RunsUnreached
+		return x.HasClosedPort
 	}
 	return false
 }
@@ -23679,11 +23679,11 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\n" +
 	"validators\x18\xcb\x06 \x03(\v2\".cadastre.cluster.v1.ZoneSecondaryR\n" +
 	"validatorsB\r\n" +
-	"\v_keeps_keys\"n\n" +
+	"\v_keeps_keys\"f\n" +
 	"\bContacts\x12\x1d\n" +
 	"\n" +
-	"in_contact\x18\x01 \x03(\tR\tinContact\x12\x1c\n" +
-	"\tanswering\x18\x02 \x03(\tR\tanswering\x12%\n" +
+	"in_contact\x18\x01 \x03(\tR\tinContact\x12\x14\n" +
+	"\x05heard\x18\x02 \x03(\tR\x05heard\x12%\n" +
 	"\x0eraft_unreached\x18\x03 \x03(\tR\rraftUnreached\"\x83\x02\n" +
 	"\bLocation\x12\x12\n" +
 	"\x04site\x18\x01 \x01(\tR\x04site\x12'\n" +
@@ -24005,7 +24005,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\bbase_url\x18\x02 \x01(\tR\abaseUrl\x12\x12\n" +
 	"\x04name\x18\x03 \x01(\tR\x04name\"&\n" +
 	"\x0eMembersRequest\x12\x14\n" +
-	"\x05local\x18\x01 \x01(\bR\x05local\"\xa7\n" +
+	"\x05local\x18\x01 \x01(\bR\x05local\"\xa8\n" +
 	"\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
@@ -24030,8 +24030,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\aproblem\x18\x0f \x01(\tR\aproblem\x12\x1f\n" +
 	"\vraft_silent\x18\x10 \x01(\bR\n" +
 	"raftSilent\x12\x18\n" +
-	"\acut_off\x18\xb6\x0e \x01(\bR\x06cutOff\x12&\n" +
-	"\x0eruns_unreached\x18\xb7\x0e \x01(\bR\rrunsUnreached\x12\x19\n" +
+	"\acut_off\x18\xb6\x0e \x01(\bR\x06cutOff\x12'\n" +
+	"\x0fhas_closed_port\x18\xb7\x0e \x01(\bR\rhasClosedPort\x12\x19\n" +
 	"\aversion\x18\xc8\x01 \x01(\tR\aversion\x12\x1a\n" +
 	"\bdisk_low\x18\xc9\x01 \x01(\bR\adiskLow\x12'\n" +
 	"\x0fdisk_free_bytes\x18\xca\x01 \x01(\x04R\rdiskFreeBytes\x120\n" +

@@ -172,10 +172,10 @@ func (r *Reading) nodeFindings(now time.Time, list *findingList) {
 			text := "does not answer: " + m.GetProblem()
 			advice := "look at its log"
 			switch {
-			case m.GetRunsUnreached():
+			case m.GetHasClosedPort():
 				text = "runs, but " + m.GetProblem()
 				advice = ""
-			case r.HasLeader() && !m.GetIsLeader(): // otherwise the node that judges may be the node that is cut off
+			case r.HasLeader() && !m.GetIsLeader() && r.CutOff() == "": // otherwise the node that judges may be the node that is cut off
 				advice += "; if it is lost: cadastre cluster remove " + m.GetId()
 			}
 			list.add(draft{

@@ -2,7 +2,10 @@ package health
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+
+	"cadastre/cluster/clusterpb"
 )
 
 // openPortsAdvice is for a node that is cut off from a leader that runs.
@@ -87,7 +90,7 @@ func (r *Reading) isAlone() bool {
 func (r *Reading) runsEveryMissingVoter() bool {
 	for _, m := range r.Members.GetMembers() {
 		isUp := m.GetReachable() && !m.GetRaftSilent()
-		if m.GetVotes() && !isUp && !m.GetRunsUnreached() && !m.GetCutOff() {
+		if m.GetVotes() && !isUp && !m.GetHasClosedPort() && !m.GetCutOff() {
 			return false
 		}
 	}
@@ -99,6 +102,7 @@ func (r *Reading) runsEveryMissingVoter() bool {
 func (r *Reading) CutOff() string {
 	var names []string
 	isCutOffHere := false
+	isAnyUnknown := false
 	working := 0
 	for _, m := range r.Members.GetMembers() {
 		isHere := m.GetId() == r.Members.GetAnsweredBy()
@@ -109,6 +113,8 @@ func (r *Reading) CutOff() string {
 			isCutOffHere = isCutOffHere || isHere
 		case m.GetVotes() && (isUp || m.GetIsLeader()):
 			working++
+		case m.GetVotes() && !m.GetReachable() && !m.GetRaftSilent():
+			isAnyUnknown = true
 		}
 	}
 	_, voters := r.Voters()
@@ -119,5 +125,15 @@ func (r *Reading) CutOff() string {
 	if len(names) > 1 {
 		subject = strings.Join(names, ", ") + " are"
 	}
-	return fmt.Sprintf("%s cut off from the leader %s; %d of %d voters can still take changes", subject, r.Members.GetLeaderId(), working, voters)
+	text := fmt.Sprintf("%s cut off from the leader %s", subject, r.Members.GetLeaderId())
+	if isAnyUnknown {
+		return text + "; ask another node which voters can still take changes"
+	}
+	return fmt.Sprintf("%s; %d of %d voters can still take changes", text, working, voters)
+}
+
+// HasClosedPorts reports whether calls between running nodes fail. The number of voters that are up then
+// does not tell how many failures the cluster survives.
+func (r *Reading) HasClosedPorts() bool {
+	return slices.ContainsFunc(r.Members.GetMembers(), (*clusterpb.Member).GetHasClosedPort)
 }

@@ -35,7 +35,7 @@ func (k cut) String() string {
 		}
 		names = append(names, call)
 	}
-	return strings.Join(names, ",")
+	return strings.Join(names, " ") // a comma would get into the paths of the test, and so into lists of files
 }
 
 func (k cut) canCall(from, to string, port Port) bool { return !slices.Contains(k[from+to], port) }

@@ -41,6 +41,7 @@ func TestStoryClosedPorts(t *testing.T) {
 		trial.awaitFindings("L", "CutOff/cluster", "are cut off from the leader "+trial.ids["L"]+"; 1 of 3 voters")
 		trial.awaitChanges(2)
 		trial.awaitFindings("L", "NoLeader/cluster", "it is cut off from", "cannot connect to its admin port", "cannot connect to its Raft port")
+		trial.awaitFindings("a", "VoterMissing/cluster", "runs, but", "cannot connect to its admin port")
 		trial.end()
 	})
 	t.Run("the leader can call no admin port", func(t *testing.T) {

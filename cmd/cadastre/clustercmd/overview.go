@@ -109,7 +109,8 @@ type overview struct {
 	// WorkingOn lists work in progress. It needs no attention, so it does not affect Status.
 	WorkingOn []jsondoc.PendingWork `json:"working_on"`
 
-	votersUp int
+	votersUp       int
+	hasClosedPorts bool
 }
 
 type nodeOverview struct {
@@ -148,6 +149,7 @@ type keyOverview struct {
 func newOverview(g *health.Reading, findings []health.Finding, now time.Time) *overview {
 	out := &overview{ClusterID: g.Members.GetClusterId(), Leader: g.Members.GetLeaderId(), Nodes: []nodeOverview{}, Zones: []zoneOverview{}}
 	out.votersUp, out.Voters = g.Voters()
+	out.hasClosedPorts = g.HasClosedPorts()
 	newest := g.NewestIndex()
 	for _, m := range g.Members.GetMembers() {
 		n := nodeOverview{ID: m.GetId(), Role: cmp.Or(cli.FormatRole(m.GetRole()), "not a member"), Up: m.GetReachable(), DiskFreeBytes: m.GetDiskFreeBytes(),
@@ -210,6 +212,8 @@ func (o *overview) exitStatus() error {
 
 func (o *overview) tolerance() string {
 	switch {
+	case o.hasClosedPorts:
+		return "calls between some nodes fail"
 	case 2*o.votersUp <= o.Voters:
 		return "that is not a majority"
 	case o.CanLose <= 0:
