@@ -117,7 +117,7 @@ func repayRequest(c *call, in *requestPaymentInput) (*Outcome, error) { return i
 
 type waiveShortfallInput struct {
 	paymentRequestPath
-	Amount string `json:"amount" example:"0.50" doc:"What the request still asks for."`
+	Amount string `json:"amount" example:"0.50" doc:"What the request still asks for, or its restore fee to waive only that."`
 	Reason string `json:"reason" example:"Fee of the bank"`
 }
 

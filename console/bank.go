@@ -28,6 +28,7 @@ func bankRoutes() []route {
 		{Path: "/billing/assign", Access: calls.AccessToSend(&fsmpb.BillingDecide{}), Change: assignPayments},
 		{Path: "/billing/dismiss", Access: calls.AccessToSend(&fsmpb.BillingDecide{}), Change: dismissPayments},
 		{Path: "/billing/divide", Access: calls.AccessToSend(&fsmpb.BillingDecide{}), Change: dividePayment},
+		{Path: "/billing/surplus", Access: calls.AccessToSend(&fsmpb.BillingDecide{}), Change: placeSurplus},
 		{Path: "/billing/unassign", Access: calls.AccessToSend(&fsmpb.BillingDecide{}), Change: unassignPayment},
 		{Path: revenuePath, Access: staff, Page: showRevenue},
 	}
@@ -93,6 +94,9 @@ func paymentRow(p *invoice.BankPayment, mayDecide bool) row {
 	}
 	if r.Key != "" && (len(p.Proposed) > 0 || p.Row != 0) {
 		r.Cells[len(r.Cells)-1] = divide
+	}
+	if r.Key != "" && p.HasWaitingSurplus() {
+		r.Cells[len(r.Cells)-1] = cell{Text: "Choose names or credit", URL: withQuery("/billing/surplus", "key", key)}
 	}
 	r.Cells = append(r.Cells, other)
 	return r

@@ -46,16 +46,41 @@ func dividePayment(req *request) (*change, error) {
 			Hint: "On each line a reference, domain name or registrar, and its amount: bakery.example = 24.20. The rest waits.",
 		}
 		c.Fields = append(c.Fields, shares, differsFromField())
-		c.Plan = func() (*plan, error) { return req.planDivision(p) }
+		c.Plan = func() (*plan, error) { return req.planDivision(p, req.linesOf("shares")) }
 	})
 }
 
-func (req *request) planDivision(payment *invoice.BankPayment) (*plan, error) {
+// placeSurplus is the form in which staff tick the requests that the surplus of a payment is for.
+func placeSurplus(req *request) (*change, error) {
+	return req.changeOfPayment("Choose names or credit", func(c *change, p *invoice.BankPayment) {
+		if !p.HasWaitingSurplus() {
+			c.Plan = func() (*plan, error) { return &plan{Notes: []string{"This payment has no surplus that waits."}}, nil }
+			return
+		}
+		requests := field{
+			Name: "requests", Label: "The surplus of " + formatMoney(p.Unbooked(), p.Currency) + " pays", Kind: fieldTicks,
+			Hint: "Ask the customer if you are unsure. What you leave becomes credit, which renews their names as these expire.",
+		}
+		for _, share := range p.Choices {
+			requests.Options = append(requests.Options, option{share.To, share.ChoiceText()})
+		}
+		c.Fields = append(c.Fields, requests, differsFromField())
+		c.Plan = func() (*plan, error) {
+			shares, err := p.SurplusShares(req.values("requests"))
+			if err != nil {
+				return nil, err
+			}
+			return req.planDivision(p, shares)
+		}
+	})
+}
+
+func (req *request) planDivision(payment *invoice.BankPayment, typed []string) (*plan, error) {
 	differsFrom, flags, err := req.differsFrom()
 	if err != nil {
 		return nil, err
 	}
-	command, err := payment.Division(req.linesOf("shares"), differsFrom)
+	command, err := payment.Division(typed, differsFrom)
 	if err != nil {
 		return nil, err
 	}
@@ -104,6 +129,9 @@ func divisionDifferences(v *visible.View, p *invoice.BankPayment, shares []*fsmp
 		if r, err := v.PaymentRequest(share.GetPayer()); err == nil {
 			d.Subject += " for " + strings.Join(r.Names(), ", ")
 			d.Before = r.Due + " " + r.Currency + " due"
+		}
+		if p.HasWaitingSurplus() && share.GetPayer() == p.Request {
+			d = difference{Subject: "The customer's credit", After: d.After}
 		}
 		rows = append(rows, d)
 	}

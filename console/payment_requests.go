@@ -134,6 +134,9 @@ func (req *request) requestRow(cursor string, r *invoice.PaymentRequest) row {
 	if r.IsPartlyPaid() {
 		address := withQuery(paymentRequestsPath+"/waive", "request", r.Reference, "preview", "1")
 		waive = linkCell(req.allowedLink("Waive", address))
+	} else if r.State == invoice.RequestUnpaid && r.RestoreFee() != "" {
+		address := withQuery(paymentRequestsPath+"/waive", "request", r.Reference, "what", "fee", "preview", "1")
+		waive = linkCell(req.allowedLink("Waive the fee", address))
 	}
 	return row{Cursor: cursor, Cells: []cell{
 		{Text: r.Reference, Class: "m nw"}, customer, {Text: strings.Join(items, ", ")}, state, {Text: r.PayBy, Class: "nw"},

@@ -14,11 +14,14 @@ func waiveShortfall(req *request) (*change, error) {
 	return &change{
 		Head: head{
 			Title: "Waive a shortfall", Crumbs: requestCrumbs(),
-			Subtitle: "The customer gets the names for what they have paid, and the invoice has that price.",
+			Subtitle: "The customer gets the names for what they have paid, or without the restore fee. The invoice has that price.",
 		},
-		Back:   paymentRequestsPath,
-		Fields: []field{{Name: "request", Label: "Payment request", Mono: true, Required: true}},
-		Plan:   req.planWaiver,
+		Back: paymentRequestsPath,
+		Fields: []field{
+			{Name: "request", Label: "Payment request", Mono: true, Required: true},
+			{Name: "what", Label: "Waive", Kind: fieldSelect, Options: []option{{"", "All that is missing"}, {"fee", "Only the restore fee"}}},
+		},
+		Plan: req.planWaiver,
 	}, nil
 }
 
@@ -29,17 +32,24 @@ func (req *request) planWaiver() (*plan, error) {
 		if err != nil {
 			return err
 		}
-		if !r.IsPartlyPaid() {
+		amount := r.Due
+		switch isFee := req.value("what") == "fee"; {
+		case isFee && r.RestoreFee() == "":
+			return invalid("what", "This request has no restore fee")
+		case isFee:
+			amount = r.RestoreFee()
+			p.Done = "The fee is waived. The name returns once its year is paid."
+		case !r.IsPartlyPaid():
 			return invalid("request", "Only a request that is paid in part has a shortfall")
 		}
-		command, err := r.Waiver(r.Due)
+		command, err := r.Waiver(amount)
 		if err != nil {
 			return err
 		}
-		p.Button = "Waive " + r.Due + " " + r.Currency
+		p.Button = "Waive " + amount + " " + r.Currency
 		p.Rows = waiverDifferences(r, command.GetBillingWaive())
 		p.Commands = []*fsmpb.Command{command}
-		p.Lines = []string{req.reasoned("billing", "waive", r.Reference, "--amount="+r.Due)}
+		p.Lines = []string{req.reasoned("billing", "waive", r.Reference, "--amount="+amount)}
 		return nil
 	})
 }

@@ -93,7 +93,7 @@ type PaymentItem struct {
 	// IsReleased is set once staff have let the name leave redemption although the books are not
 	// complete.
 	IsReleased bool
-	// RefusedAt is when the rules first refused a restore that was paid.
+	// RefusedAt is when the rules first refused a restore or a renewal that was paid.
 	RefusedAt time.Time
 }
 

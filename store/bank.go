@@ -51,6 +51,9 @@ const (
 	DoubtLarge BankDoubt = "large"
 	// DoubtTakenBack is for a payment that was booked to the wrong payer.
 	DoubtTakenBack BankDoubt = "taken_back"
+	// DoubtSurplus is for a customer's payment that has more than its references ask for, and enough
+	// for another of the customer's requests. The share of the quoted requests is booked.
+	DoubtSurplus BankDoubt = "surplus"
 )
 
 // BankPayment is a payment on a bank statement, or one that was reported otherwise and had to wait.

@@ -49,6 +49,9 @@ type Invoice struct {
 	// IsRecovered is set if a restore lost the document and staff entered its totals again. If
 	// Registrar is empty, nothing is known of the document except that its number was taken.
 	IsRecovered bool
+	// HasCheckedRules is set if the document declares Peppol only when it has what Peppol needs, as from
+	// registry.LevelDeclaredRules on.
+	HasCheckedRules bool
 	// Index is the index of the log entry that wrote the document.
 	Index uint64
 	// Direct is set if the buyer is a customer of the house registrar, which Registrar then names.
@@ -274,5 +277,6 @@ func invoiceFields(f *fields, i *Invoice) {
 	messages(f, 51, &i.Sums, taxedSumFields)
 	text(f, 52, &i.TaxCurrency)
 	text(f, 53, &i.ExchangeRate)
+	f.flag(54, &i.HasCheckedRules)
 	optional(f, 1100, &i.Direct, directSaleFields)
 }

@@ -28,8 +28,8 @@ const (
 	RequestsWithMoney RequestList = "m"
 	// RequestsToInvoice have sales that are on no invoice yet.
 	RequestsToInvoice RequestList = "i"
-	// HeldRequests have a name that has outlasted its deadline or whose restore was refused. They
-	// are ordered by the deadline or the time of the refusal.
+	// HeldRequests have a name that has outlasted its deadline or whose paid order was refused.
+	// They are ordered by the deadline or the time of the refusal.
 	HeldRequests RequestList = "w"
 	// RequestsToCheck has all requests, ordered by CheckAt.
 	RequestsToCheck RequestList = "t"

@@ -57,6 +57,8 @@ func PlanImport(tx *store.ReadTx, customers Customers, c *fsmpb.BillingImport) (
 		im.isListed[listing{given.GetStatement(), plan[i].Number}] = true
 		if plan[i].Number == 0 && given.GetIsReversal() {
 			im.noteReturn(&plan[i], given)
+		} else if plan[i].Number == 0 && plan[i].Amount.IsPositive() {
+			im.noteQuotes(given)
 		}
 	}
 
@@ -129,6 +131,13 @@ type returned struct {
 	amount money.Amount
 }
 
+// directedReference is a bank's reference together with the direction of its payment. Some banks list their fee
+// under the reference of the payment.
+type directedReference struct {
+	reference string
+	isDebit   bool
+}
+
 // bankImport matches the payments of one file.
 type bankImport struct {
 	tx          *store.ReadTx
@@ -145,7 +154,9 @@ type bankImport struct {
 	// other stored payment under a new id, as when a day comes once as camt.053 and once as CSV.
 	isListed map[listing]bool
 	// references has the bank's references of the new payments that have been matched so far.
-	references map[string]bool
+	references map[directedReference]bool
+	// isQuoted has the references that the new incoming payments of the file quote.
+	isQuoted map[string]bool
 	// isReturned has what the new returns of the file take back.
 	isReturned map[returned]bool
 	// before has the new payments of the statements that are done.
@@ -165,7 +176,8 @@ func newBankImport(tx *store.ReadTx, customers Customers) *bankImport {
 		calendar:    tx.Calendar(),
 		accounts:    map[string][]string{},
 		isListed:    map[listing]bool{},
-		references:  map[string]bool{},
+		references:  map[directedReference]bool{},
+		isQuoted:    map[string]bool{},
 		isReturned:  map[returned]bool{},
 	}
 	for _, registrar := range tx.Registrars() {
@@ -380,13 +392,11 @@ func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (reg
 	if len(given.GetCreditorReferences()) > 1 {
 		p.Quoted = im.quotedRequests(given)
 	}
-	isBooked := slices.ContainsFunc(bankReferences(p), func(reference string) bool {
-		_, found := im.tx.BookedReference(reference)
-		return found
-	})
+	isBooked := slices.ContainsFunc(bankReferences(p), func(reference string) bool { return im.isBooked(reference, p.Amount) })
+	own := directedReference{reference: p.Reference, isDebit: im.isDebit(p.Amount)}
 	hasTwin := im.hasTwin(p, given.GetStatement())
-	mayBeDuplicate := isBooked || hasTwin || im.references[p.Reference] || len(im.twins.byHand(p, p.PaidFor())) > 0
-	im.references[p.Reference] = true
+	mayBeDuplicate := isBooked || hasTwin || im.references[own] || len(im.twins.byHand(p, p.PaidFor())) > 0
+	im.references[own] = true
 	switch {
 	case given.GetIsReversal() && !hasTwin: // it may have the reference of what it reverses
 		return id, store.DoubtReversal
@@ -411,6 +421,21 @@ func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (reg
 	}
 }
 
+// isDebit returns the direction of an amount. Before registry.LevelReferenceDirection all have the same.
+func (im *bankImport) isDebit(amount money.Amount) bool {
+	return amount.IsNegative() && im.tx.FeatureLevel() >= registry.LevelReferenceDirection
+}
+
+// isBooked reports whether the ledger has a reference, other than on a payment in the opposite direction of amount.
+func (im *bankImport) isBooked(reference string, amount money.Amount) bool {
+	number, found := im.tx.BookedReference(reference)
+	if !found {
+		return false
+	}
+	row, found := im.tx.LedgerRow(number)
+	return !found || !row.IsPayment() || im.isDebit(PaidIn(row)) == im.isDebit(amount)
+}
+
 // doubtAboutPayer returns why a new payment that names exactly one payer has to wait, or "".
 func (im *bankImport) doubtAboutPayer(p *store.BankPayment, from payer) store.BankDoubt {
 	switch {
@@ -425,7 +450,7 @@ func (im *bankImport) doubtAboutPayer(p *store.BankPayment, from payer) store.Ba
 	case im.mayBeForMore(p, from):
 		return store.DoubtSeveral
 	default:
-		return ""
+		return im.divideSurplus(p)
 	}
 }
 
@@ -453,6 +478,8 @@ func billingImport(ctx *core.Context, customers Customers, c *fsmpb.BillingImpor
 			result.PaymentsWaiting++
 		default:
 			result.PaymentsBooked++
+		}
+		if p.State == store.BankBooked || len(p.Shares) > 0 {
 			if err := bookPlanned(ctx, customers, &p); err != nil {
 				return nil, err
 			}
@@ -485,7 +512,7 @@ func BalancesOf(d *fsmpb.BankDay) store.BankBalances {
 	}
 }
 
-// bookPlanned books a payment as PlanImport has matched it.
+// bookPlanned books a payment, or the shares of it that need not wait, as PlanImport has matched it.
 func bookPlanned(ctx *core.Context, customers Customers, p *store.BankPayment) error {
 	planned := p.Shares
 	if len(planned) == 0 {
@@ -493,7 +520,13 @@ func bookPlanned(ctx *core.Context, customers Customers, p *store.BankPayment) e
 	}
 	p.Shares = nil
 	for _, share := range planned {
-		if err := bookShare(ctx, customers, p, part{payer: share.PaidFor, amount: share.Amount}); err != nil {
+		to := part{payer: share.PaidFor, amount: share.Amount}
+		if share.PaidFor == p.PaidFor() {
+			to.quoted.References = p.Quoted
+		} else {
+			to.quoted.IsSurplus = p.Request != ""
+		}
+		if err := bookShare(ctx, customers, p, to); err != nil {
 			return err
 		}
 	}
@@ -520,7 +553,7 @@ func bookBankPayment(ctx *core.Context, customers Customers, p *store.BankPaymen
 	if _, isTaken := ctx.Tx().BookedReference(reference); isTaken { // a person has said that this is another payment
 		reference = ""
 	}
-	from.quoted = Quoted{References: p.Quoted, Name: to.name}
+	from.quoted = Quoted{References: p.Quoted, Name: to.quoted.Name}
 	if p.Request != "" && p.Request != from.reference() {
 		from.quoted.References = append(slices.Clone(p.Quoted), p.Request)
 	}

@@ -122,7 +122,7 @@ func partFor(ctx *core.Context, customers Customers, p *store.BankPayment, text 
 			"money that went out pays for no name; assign it to the reference of the customer's request")
 	}
 	reference, err := customers.RequestFor(ctx, name, amount)
-	return part{payer: registry.RegistrarID(reference), name: name}, err
+	return part{payer: registry.RegistrarID(reference), quoted: Quoted{Name: name}}, err
 }
 
 // requireNotForCustomer keeps a customer's money from the house registrar's own account, where it buys nothing.

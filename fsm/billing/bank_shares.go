@@ -24,8 +24,8 @@ const minMistypedDigits = 6
 // part is a share that is still to be booked.
 type part struct {
 	payer registry.RegistrarID
-	// name is set if staff have given a name in place of its request.
-	name   registry.DomainName
+	// quoted has a name if staff have given that in place of its request.
+	quoted Quoted
 	amount money.Amount
 }
 
@@ -188,7 +188,7 @@ func bookShare(ctx *core.Context, customers Customers, p *store.BankPayment, to 
 	if err != nil {
 		return err
 	}
-	from.quoted.Name = to.name
+	from.quoted = to.quoted
 	share := payment{currency: p.Currency, amount: to.amount, day: p.Day, isReturn: p.IsReversal}
 	if _, isTaken := ctx.Tx().BookedReference(p.Reference); !isTaken {
 		share.reference = p.Reference

@@ -131,3 +131,27 @@ func TestRevenueWithAPromotion(t *testing.T) {
 		return nil
 	})
 }
+
+func TestDebitAndCreditUnderOneReferenceAreNoCopies(t *testing.T) {
+	const a = "a-prepaid"
+	withID := func(p *fsmpb.BankPayment, id string) *fsmpb.BankPayment {
+		p.Id = fmt.Appendf(nil, "%16s", id)
+		return p
+	}
+	fee := withID(billingtest.BankPayment("T1", -100), "fee")
+	payment := withID(billingtest.BankPayment("T1", 10000, a), "payment")
+	second := withID(billingtest.BankPayment("T1", 5000, a), "second")
+
+	w := billingtest.January(t)
+	_, got := w.Importing(fee, payment, second)
+	if want := []string{"waits: a debit", "booked to " + a, "waits: may be a duplicate, for " + a}; !slices.Equal(got, want) {
+		t.Errorf("in one file: %q, want %q", got, want)
+	}
+
+	command, _ := w.Importing(fee)
+	w.MustApply(command)
+	w.Do("operator", "billing_decide", `"number": 1, "amount_minor": -100, "registrar": %q`, a)
+	if _, got = w.Importing(payment); !slices.Equal(got, []string{"booked to " + a}) {
+		t.Errorf("after the fee is booked: %q", got)
+	}
+}

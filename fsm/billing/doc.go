@@ -12,6 +12,7 @@
 //     statement_account.go finds the account of a statement, and mistyped.go the reference that a
 //     payer may have meant.
 //     bank_decide.go has what a person does with a payment, and bank_shares.go divides a payment.
+//     bank_surplus.go decides on what a customer has paid beyond the requests that they quote.
 //   - close.go: the closing of a month, which is this package's job. tax.go works out its tax.
 //   - invoice.go: numbers, credit notes, and the documents that a restore has lost.
 //   - settings.go and calendar.go: the registry's own details, and the days and months of the

@@ -154,7 +154,7 @@ func markWanted(
 			return
 		}
 		hadMoved := !slices.Contains(references, p.Reference) && !ctx.Read().Calendar().Day(p.CreatedAt).After(bankDay)
-		if isExact && hadMoved {
+		if hadMoved && (isExact || quoted.IsSurplus) {
 			return
 		}
 		at := slices.IndexFunc(requests, hasReference(p.Reference))
@@ -264,8 +264,7 @@ func eachPresentItem(ctx *core.Context, old *registry.PaymentRequest, fn func(*r
 			fn(old, item.Name)
 			continue
 		}
-		isOfAccount := found && tx.CustomerOf(d.Registrant) == old.CustomerNumber && currencyOf(ctx, d) == old.Currency
-		if !isOfAccount {
+		if !found || !isOfAccount(tx, old, d) {
 			continue
 		}
 		paysDebtFirst := isOwedFor(old, item) && OpenRequestOf(tx, d) == nil
@@ -274,6 +273,12 @@ func eachPresentItem(ctx *core.Context, old *registry.PaymentRequest, fn func(*r
 		}
 	}
 	unasked.offerAll(ctx, fn)
+}
+
+// isOfAccount reports whether a name is paid from the same account as a request.
+func isOfAccount(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain) bool {
+	tld, found := tx.TLD(d.TLD)
+	return found && tld.Policy.Currency == p.Currency && tx.CustomerOf(d.Registrant) == p.CustomerNumber
 }
 
 // isOwedFor reports whether the debt of a request is certainly for an item: all that was paid does not cover the item.

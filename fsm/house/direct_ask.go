@@ -60,6 +60,10 @@ func offer(ctx *core.Context, d *registry.Domain, items []registry.PaymentItem) 
 	ctx.AddWork(reminderWork + len(p.Items))
 	noteAsked(ctx, p, StandingOf(ctx.Read(), p).Due)
 	ctx.Tx().PutPaymentRequest(p)
+	isRestore := items[0].Operation == registry.OperationRestore
+	if isRestore && ctx.Tx().MoneyOf(p).Credit.IsPositive() && ctx.Has(registry.LevelPaidIsBought) {
+		checkSoon(ctx, p) // the credit may be timely, or the restore may have no fee
+	}
 	tellToPay(ctx, p, today(ctx, "reminder"))
 	return p
 }
@@ -164,7 +168,7 @@ func isDueNamesScanDue(tx *store.ReadTx) bool {
 }
 
 // continueDueNamesScan does for the next batch of the house registrar's names whatever no change has done yet: it
-// asks for due names, notes missing holders, and restores paid names. It reports whether today's scan has more to do.
+// asks for due names, and notes missing holders. It reports whether today's scan has more to do.
 func continueDueNamesScan(ctx *core.Context) (more bool) {
 	if !isDueNamesScanDue(ctx.Read()) {
 		return false

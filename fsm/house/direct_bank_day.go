@@ -188,16 +188,6 @@ func askedForRenewal(tx *store.ReadTx, restore *line) (price money.Amount, years
 	return price, years
 }
 
-// lateCredit returns how much of the credit in a request's account reached the bank after the given day. In
-// the customer's favour, money that has left the account counts as late money if the account had any at the time.
-//
-// For example, the bank had 10.00 on 10 February and 2.10 on 20 January. Of the credit of 12.10, 10.00 are late
-// for 30 January, so the name stays deleted. Staff then book 10.00 that the bank had on 21 January. Now 12.10 are
-// timely and restore the name, and the late 10.00 stay credit.
-func lateCredit(tx *store.ReadTx, p *registry.PaymentRequest, day time.Time) money.Amount {
-	return lateIn(tx, p, creditRowsSince(tx, p, day), day)
-}
-
 // timelyCredit returns how much of the credit in a request's account the bank had by the given day. It includes
 // returned, the money that was returned or taken back since, because the customer could not replace that money in time.
 //
@@ -282,23 +272,14 @@ func isTimelySale(tx *store.ReadTx, row *store.LedgerRow, day time.Time) bool {
 func reopenOrder(ctx *core.Context, p *registry.PaymentRequest, payment *store.LedgerRow) {
 	tx := ctx.Read()
 	hasLapsed := !p.EndsAt.IsZero() && !lapseOf(p).After(ctx.Now())
-	if !ctx.Has(registry.LevelBankDay) || !hasLapsed {
-		return
-	}
-	isLate := bankDayOf(tx, payment).After(tx.Calendar().Day(p.EndsAt))
-	if isLate {
+	if !ctx.Has(registry.LevelBankDay) || !hasLapsed || !wasInTimeForOrder(tx, p, bankDayOf(tx, payment)) {
 		return
 	}
 	items := slices.Clone(p.Items)
 	var price money.Amount
 	for n, item := range items {
-		// A restore does not lapse while its name waits, so a void restore was for an earlier deletion.
-		if item.State == registry.ItemVoid && item.Operation != registry.OperationRestore {
-			item.State = registry.ItemOpen
-		}
-		item.Want = registry.WantPaid
-		if isForSale(tx, p, &item) {
-			items[n] = item
+		if reopened, isOpen := reopenedItem(tx, p, item); isOpen {
+			items[n] = reopened
 			price = price.Plus(money.Of(item.GrossMinor))
 		}
 	}
@@ -307,6 +288,21 @@ func reopenOrder(ctx *core.Context, p *registry.PaymentRequest, payment *store.L
 		p.Items = items
 		checkSoon(ctx, p)
 	}
+}
+
+// wasInTimeForOrder reports whether a request has a last day of its own, and the given day is no later.
+func wasInTimeForOrder(tx *store.ReadTx, p *registry.PaymentRequest, day time.Time) bool {
+	return !p.EndsAt.IsZero() && !day.After(tx.Calendar().Day(p.EndsAt))
+}
+
+// reopenedItem returns an item of a lapsed order as a paid one, and whether it can then be bought.
+func reopenedItem(tx *store.ReadTx, p *registry.PaymentRequest, item registry.PaymentItem) (registry.PaymentItem, bool) {
+	// A restore does not lapse while its name waits, so a void restore was for an earlier deletion.
+	if item.State == registry.ItemVoid && item.Operation != registry.OperationRestore {
+		item.State = registry.ItemOpen
+	}
+	item.Want = registry.WantPaid
+	return item, isForSale(tx, p, &item)
 }
 
 // notePaidOn records the bank's day on which the price of a new name was complete. It has to be called before

@@ -54,10 +54,9 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 		return nil
 	}
 	tomorrow := ctx.Now().Add(core.Day)
-	s := spendingFor(tx, open...)
+	s := spendingOf(tx, open...)
 	ctx.AddWork(len(s.lines) / reminderWork)
-	if isFinal(tx, d) && len(repriceTimely(tx, s)) > 0 {
-		// A timely payment was booked before registry.LevelBankDay, and has not lowered the price yet.
+	if isFinal(tx, d) && awaitsRepricing(tx, s) {
 		return func() {
 			p, _ := tx.PaymentRequest(open[0].Reference)
 			checkSoon(ctx, p)
@@ -159,7 +158,7 @@ func (s *spending) affordable(name registry.DomainName) (cheapest *line) {
 			return l
 		case l.isWanted(registry.WantQuoted):
 			available = s.left
-		case l.lacksFee(s.spare):
+		case l.takesNoCredit, l.lacksFee(s.spare):
 			continue
 		}
 		if cheapest == nil || l.price().Less(cheapest.price()) {

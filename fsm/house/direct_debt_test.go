@@ -341,18 +341,18 @@ func TestMistakeKeepsNoMoneyForADeletedNameOfItsRequest(t *testing.T) {
 		s.imports(arrived("2027-02-05", 500))
 		logtest.Check(t, s.decides(`"registrar": %q`, request))
 		if paysFirst {
-			s.pays(1210+7260, third)
+			s.paidOn("2027-02-10", 1210+7260, third)
 		}
 		logtest.Check(t, s.decides(`"take_back": true`))
 		if !paysFirst {
-			s.pays(1210+7260, third)
+			s.paidOn("2027-02-10", 1210+7260, third)
 		}
 
-		// The customer has quoted neither deleted name, so the rest of their payment restores one of them.
+		// The customer has quoted neither deleted name, so the rest of their payment restores the one that they ask for.
 		s.wantName("third", "2029")
-		if (s.requestFor("one") == "") == (s.requestFor("two") == "") {
-			t.Error("want one name restored, and a request for the other")
-		}
+		s.asks("two")
+		s.wantName("one", "deleted")
+		s.wantName("two", "2028")
 		s.wantMoney(third, "0.00 0.00")
 		s.View(func(tx *store.ReadTx) {
 			p, _ := tx.PaymentRequest(request)

@@ -20,7 +20,7 @@ func TestQuoteEndsWhenItsMoneyGoesBack(t *testing.T) {
 			case "returned":
 				s.reverses(order, payment)
 			}
-			s.pays(1210+1210, s.asks("other"))
+			s.paidOn("2026-12-11", 1210+1210, s.asks("other"))
 			s.goTo("2027-01-10", "2027-01-30")
 			s.wantName("keep", want)
 		})

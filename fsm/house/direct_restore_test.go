@@ -69,7 +69,7 @@ func TestRestoreFindsTheInvoiceOfALostRequest(t *testing.T) {
 	s.CloseMonth()
 }
 
-// The lost registry had deleted two.example when staff booked 72.60 too much, and these brought the name back for 12.10.
+// The lost registry had deleted two.example when a payment had 72.60 too much, and staff brought the name back with 12.10 of it.
 // The restored registry has not yet deleted that name, and 72.60 are the price of the restore of one.example.
 func TestRecoveredInvoiceKeepsTheMoneyForItsNames(t *testing.T) {
 	atBackup := func() (s shop, order string) {
@@ -82,6 +82,7 @@ func TestRecoveredInvoiceKeepsTheMoneyForItsNames(t *testing.T) {
 	lost, order := atBackup()
 	lost.goTo("2027-02-09", "2027-02-10")
 	lost.imports(arrived("2027-02-06", 2420+7260, order))
+	logtest.Check(t, lost.decides(`"registrar": "two.example"`))
 	lost.wantName("one", "deleted")
 	lost.wantName("two", "2028")
 
@@ -96,13 +97,16 @@ func TestRecoveredInvoiceKeepsTheMoneyForItsNames(t *testing.T) {
 			}
 		}
 		s.MustApply(resume)
-		s.imports(arrived("2027-02-06", 2420+7260, order))
+		result := s.imports(arrived("2027-02-06", 2420+7260, order))
+		if waits := result.GetPaymentsWaiting() > 0; waits == isSameBuyer {
+			t.Errorf("the invoice is of the same buyer: %t; the surplus waits: %t", isSameBuyer, waits)
+		}
 		s.wantName("new", "2028")
+		s.wantName("one", "deleted")
 		if isSameBuyer {
-			s.wantName("one", "deleted")
 			s.wantName("two", "2028")
+			s.wantMoney(order, "60.50 0.00")
 		} else {
-			s.wantName("one", "2028")
 			s.wantName("two", "2027")
 		}
 	}
@@ -116,7 +120,7 @@ func TestRecoveredInvoiceQuotesANameWithoutARequest(t *testing.T) {
 		s.registers("two", 1)
 		s.registers("third", 2)
 		s.goTo("2026-12-11")
-		s.pays(1210+1210, s.asks("third"))
+		s.paidOn("2026-12-11", 1210+1210, s.asks("third"))
 		s.goTo("2027-01-09")
 		return s
 	}

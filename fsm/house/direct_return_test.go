@@ -12,15 +12,6 @@ import (
 
 // In deletedShop, a restore costs 75.50: a fee of 60.50 and a year for 15.00.
 
-func TestOneReferencePaysForTwoRestores(t *testing.T) {
-	for minor, want := range map[int64]string{15100: "2028", 15099: "deleted"} {
-		s, _ := deletedShop(t, "one", "two")
-		s.pays(minor, s.requestFor("one"))
-		s.wantName("one", "2028")
-		s.wantName("two", want)
-	}
-}
-
 // She has paid the renewal of two.example in time, and later the restore of one.example. Both are booked at once.
 func TestTimelyMoneyGoesToTheNameThatItQuotes(t *testing.T) {
 	s := newShop(t, "one")
@@ -31,49 +22,6 @@ func TestTimelyMoneyGoesToTheNameThatItQuotes(t *testing.T) {
 	s.goTo("2027-02-09", "2027-02-20")
 	s.imports(arrived(inTime, 1210, s.requestFor("two")), arrived("2027-02-20", 7260, s.requestFor("one")))
 	s.wantName("one", "2028")
-	s.wantName("two", "2028")
-}
-
-func TestRestoreLeavesTheMoneyOfAQuotedName(t *testing.T) {
-	s, _ := deletedShop(t, "one")
-	order := s.Do("operator", "billing_request", `"names": ["new.example"], "registrant": "jane", "years": 4`).GetPaymentRequest()
-	s.pays(9000, order) // of 96.80
-	s.wantName("one", "deleted")
-	s.pays(680+7550, order)
-	s.wantName("new", "2031")
-	s.wantName("one", "2028")
-}
-
-// The new holder's money came after the deletion, and before she was offered the restore.
-func TestOlderCreditPaysNoFeeUnasked(t *testing.T) {
-	for name, asks := range map[string]func(shop){
-		"": nil, "she pays the fee": func(s shop) { s.pays(6050, s.requestFor("one")) }, "she orders it": func(s shop) { s.asks("one") },
-	} {
-		t.Run(name, func(t *testing.T) {
-			s, _ := deletedShop(t, "one")
-			s.customer("rich", "other")
-			s.pays(1500+10000, s.asks("other"))
-			s.goTo("2027-02-25")
-			logtest.Check(t, s.staff("domain_server_set", `"name": "one.example", "registrant": "rich"`))
-			s.wantRequest(s.requestFor("one"), "unpaid due 60.50 left 0.00")
-			if asks == nil {
-				s.goTo("2027-03-04", "2027-03-10", "2027-04-10")
-				s.wantName("one", "free")
-				return
-			}
-			asks(s)
-			s.wantName("one", "2028")
-		})
-	}
-}
-
-func TestNameThatWasPaidAtLevel9ReturnsWithTheLevel(t *testing.T) {
-	s := newShopAt(t, registry.LevelBankDay, "one", "two")
-	s.goTo("2026-12-11", "2027-01-10", "2027-01-30", "2027-02-10")
-	s.pays(2*7260, s.requestFor("one"))
-	s.wantName("two", "deleted")
-	s.Do("operator", "feature_level_raise", `"level": %d`, registry.LevelPaidNameReturns)
-	s.settle()
 	s.wantName("two", "2028")
 }
 

@@ -144,26 +144,12 @@ func spendAtExpiry(ctx *core.Context, d *registry.Domain) {
 	}
 	tx := ctx.Read()
 	p := standingRequest(ctx, d)
-	if p != nil && tx.MoneyOf(p).Credit.IsPositive() && spendingFor(tx, p).coversExpired(tx, p) {
-		checkSoon(ctx, p)
-	}
-}
-
-// restoreIfPaid has the next tick restore a deleted name if the holder's credit pays for the restore. No payment
-// starts that sale if the money came before the request, or before registry.LevelPaidNameReturns. The name may be nil.
-func restoreIfPaid(ctx *core.Context, d *registry.Domain) {
-	if d == nil || d.Phase != registry.PhaseRedemption || !ctx.Has(registry.LevelPaidNameReturns) {
-		return
-	}
-	tx := ctx.Read()
-	p := standingRequest(ctx, d)
 	if p == nil || !tx.MoneyOf(p).Credit.IsPositive() {
 		return
 	}
-	s := spendingFor(tx, p)
-	if s.buysAnyOf(p) || len(repriceTimely(tx, s)) > 0 {
-		stored, _ := tx.PaymentRequest(p.Reference) // repriceTimely has changed p
-		checkSoon(ctx, stored)
+	isCoveredAlone := spend(tx, []*registry.PaymentRequest{p}).standing(tx, p).IsCovered() // which spares reading the others
+	if isCoveredAlone && spendingFor(tx, p).coversExpired(tx, p) {
+		checkSoon(ctx, p)
 	}
 }
 
@@ -246,6 +232,9 @@ func sell(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentI
 		if item.Operation == registry.OperationRestore && ctx.Has(registry.LevelPaidNameReturns) {
 			item.RefusedAt = cmp.Or(item.RefusedAt, ctx.Now())
 			item.Want = registry.WantPaid // the item keeps its money, even if that was spare credit
+		}
+		if item.Operation == registry.OperationRenew && ctx.Has(registry.LevelPaidIsBought) {
+			item.RefusedAt = cmp.Or(item.RefusedAt, ctx.Now())
 		}
 		return false
 	}

@@ -24,8 +24,9 @@ type line struct {
 	isSetAside bool
 	// givesUpMoney is set while a refusal frees the item's money for other lines.
 	givesUpMoney bool
-	// olderCredit is the credit that the customer had before a restore was offered. It is set only for a
-	// restore that nobody has asked for.
+	// takesNoCredit is set for a restore with a fee that nobody has asked for.
+	takesNoCredit bool
+	// olderCredit is the credit that the customer had before a restore was offered. Only buyRestores sets it.
 	olderCredit money.Amount
 }
 
@@ -43,19 +44,6 @@ func keepsMoney(tx *store.ReadTx, item *registry.PaymentItem) bool {
 	}
 	mayPass := item.Refusal == registry.CodeStatusProhibits || item.Operation == registry.OperationRestore
 	return mayPass && !item.IsReleased && tx.FeatureLevel() >= registry.LevelPaidNameReturns
-}
-
-// lacksFee reports whether a sum could pay the fee of a restore only with older credit.
-func (l *line) lacksFee(sum money.Amount) bool { return l.missingFee(sum).IsPositive() }
-
-// missingFee returns the part of a restore's fee that a sum leaves unpaid, because older credit does not pay fees.
-// It is zero if the line has no older credit.
-func (l *line) missingFee(sum money.Amount) money.Amount {
-	if l.olderCredit.IsZero() {
-		return money.Amount{}
-	}
-	newer := sum.Minus(l.olderCredit).AtLeastZero()
-	return money.Of(l.FeeMinor).Minus(newer).AtLeastZero()
 }
 
 // spending is what becomes of the money in one account.
@@ -82,8 +70,9 @@ func (s *spending) buysAnyOf(p *registry.PaymentRequest) bool {
 //  2. It buys the other wanted names of a request, if it covers them all as well as the quoted names of the
 //     customer's other requests.
 //  3. It is kept for the remaining names that a payment has quoted.
-//  4. It restores the deleted names that it covers.
-//  5. The rest counts against the oldest requests, but buys a name only at the name's expiry or deadline.
+//  4. The rest counts against the oldest requests, apart from restores with a fee that nobody has asked for.
+//
+// A request that is covered in this way is bought, unless it only has renewals that can wait for their expiry.
 func spend(tx *store.ReadTx, requests []*registry.PaymentRequest) *spending {
 	s := &spending{of: map[string][]*line{}, left: tx.MoneyOf(requests[0]).Credit.AtLeastZero()}
 	for _, p := range requests {
@@ -93,6 +82,8 @@ func spend(tx *store.ReadTx, requests []*registry.PaymentRequest) *spending {
 				continue
 			}
 			l := &line{request: p, PaymentItem: item, givesUpMoney: !keepsMoney(tx, item)}
+			isUnaskedFee := item.FeeMinor > 0 && !l.isWanted(registry.WantOrdered)
+			l.takesNoCredit = isUnaskedFee && tx.FeatureLevel() >= registry.LevelFeeOnlyIfAsked
 			s.lines = append(s.lines, l)
 			s.of[p.Reference] = append(s.of[p.Reference], l)
 		}
@@ -104,7 +95,10 @@ func spend(tx *store.ReadTx, requests []*registry.PaymentRequest) *spending {
 	s.buyOrdered(requests, isTaken)
 	s.spare = s.shareOut(s.left, isTaken, func(l *line) bool { return l.isWanted(registry.WantQuoted) })
 	s.buyRestores(tx, isTaken)
-	s.shareOut(s.spare, isTaken, func(l *line) bool { return !l.isWanted(registry.WantQuoted) })
+	s.shareOut(s.spare, isTaken, func(l *line) bool { return !l.isWanted(registry.WantQuoted) && !l.takesNoCredit })
+	if tx.FeatureLevel() >= registry.LevelPaidIsBought {
+		s.buyCovered(requests, isTaken)
+	}
 	return s
 }
 
@@ -150,6 +144,28 @@ func (s *spending) buyOrdered(requests []*registry.PaymentRequest, isTaken map[r
 	}
 }
 
+// buyCovered buys the requests whose lines all have their full share, and which therefore read as paid. A standing
+// request for renewals waits for the expiry of its names instead.
+func (s *spending) buyCovered(requests []*registry.PaymentRequest, isTaken map[registry.DomainName]bool) {
+	lacksMoney := func(l *line) bool { return l.share.Less(l.price()) }
+	cannotWait := func(l *line) bool { return l.Operation != registry.OperationRenew || !l.request.EndsAt.IsZero() }
+	for _, p := range requests {
+		lines := s.of[p.Reference]
+		if slices.ContainsFunc(lines, lacksMoney) || !slices.ContainsFunc(lines, cannotWait) {
+			continue
+		}
+		for _, l := range lines {
+			if l.isBought || l.isSetAside || l.givesUpMoney {
+				continue
+			}
+			s.buy([]*line{l}, isTaken)
+			if !l.isWanted(registry.WantQuoted) {
+				s.spare = s.spare.Minus(l.share)
+			}
+		}
+	}
+}
+
 // buy gives each line its full price. The money of a line that the rules refuse is only set aside.
 func (s *spending) buy(lines []*line, isTaken map[registry.DomainName]bool) {
 	for _, l := range lines {
@@ -171,34 +187,6 @@ func (s *spending) shareOut(rest money.Amount, isTaken map[registry.DomainName]b
 		}
 	}
 	return rest
-}
-
-// buyRestores spends spare money on the deleted names that it covers, since each day out of the DNS harms their
-// holder. Unless the customer asks for a restore, only money that came after its offer pays its fee.
-//
-// For example, a customer has a credit of 100.00 from 20 February 2027, and on 25 February becomes the holder of a
-// deleted name. The restore costs a fee of 60.50 and a year at 15.00. The credit counts only for the year, so the
-// request asks for 60.50. The name returns once the customer pays that fee or orders the restore.
-func (s *spending) buyRestores(tx *store.ReadTx, isTaken map[registry.DomainName]bool) {
-	if tx.FeatureLevel() < registry.LevelPaidNameReturns {
-		return
-	}
-	for _, l := range s.lines {
-		isUnaskedRestore := l.Operation == registry.OperationRestore && l.Want == registry.WantUnknown
-		if !s.spare.IsPositive() || isTaken[l.Name] || !isUnaskedRestore {
-			continue
-		}
-		dayBefore := tx.Calendar().Day(l.request.CreatedAt).AddDate(0, 0, -1)
-		l.olderCredit = tx.MoneyOf(l.request).Credit.Minus(lateCredit(tx, l.request, dayBefore)).AtLeastZero()
-		if l.Refusal != 0 || s.spare.Less(l.price()) || l.lacksFee(s.spare) {
-			continue
-		}
-		l.share = l.price()
-		l.isBought = true
-		isTaken[l.Name] = true
-		s.left = s.left.Minus(l.share)
-		s.spare = s.spare.Minus(l.share)
-	}
 }
 
 func haveNameInCommon(these, those []*line) bool {
@@ -234,6 +222,17 @@ func spendingFor(tx *store.ReadTx, some ...*registry.PaymentRequest) *spending {
 	return spend(tx, requestsOfAccount(tx, some[0]))
 }
 
+// spendingOf is spendingFor for a caller who looks only at the given requests. The account's other requests are not
+// read if none of the given ones can take credit, so a customer's deleted names do not make work for each other.
+func spendingOf(tx *store.ReadTx, some ...*registry.PaymentRequest) *spending {
+	alone := spend(tx, some)
+	takesCredit := func(l *line) bool { return !l.takesNoCredit }
+	if tx.FeatureLevel() >= registry.LevelFeeOnlyIfAsked && !slices.ContainsFunc(alone.lines, takesCredit) {
+		return alone
+	}
+	return spendingFor(tx, some...)
+}
+
 // Standing is what a payment request asks for at this moment.
 type Standing struct {
 	// Items are the items that can still be bought, and Price is the sum of their prices.
@@ -256,7 +255,7 @@ func StandingOf(tx *store.ReadTx, p *registry.PaymentRequest) Standing {
 	case p.CustomerNumber == 0:
 		return standingByOwnMoney(tx, p)
 	case p.Has(registry.ItemOpen):
-		return spendingFor(tx, p).standing(tx, p)
+		return spendingOf(tx, p).standing(tx, p)
 	default:
 		return new(spending).standing(tx, p)
 	}

@@ -1,6 +1,8 @@
 package house
 
 import (
+	"time"
+
 	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/registry/money"
@@ -26,10 +28,15 @@ func (u *unaskedNames) visit(ctx *core.Context, d *registry.Domain, fn func(*reg
 		fn(open, d.Name)
 		return
 	}
-	payable, next := payableItem(ctx.Read(), d.Name)
-	if payable != nil && payable.ExpiresAt.Before(policy.AddDays(ctx.Now(), earlyPaymentDays)) {
-		u.add(ctx, payable, next)
+	if next, isPayable := earlyItem(ctx.Read(), d, ctx.Now()); isPayable {
+		u.add(ctx, d, next)
 	}
+}
+
+// earlyItem returns what a payment with an old reference buys for a name without a request, if the name expires soon.
+func earlyItem(tx *store.ReadTx, d *registry.Domain, now time.Time) (registry.PaymentItem, bool) {
+	payable, next := payableItem(tx, d.Name)
+	return next, payable != nil && payable.ExpiresAt.Before(policy.AddDays(now, earlyPaymentDays))
 }
 
 // offerAll makes the requests, and calls fn for each of their names.

@@ -24,7 +24,7 @@ const (
 	applicationBooksDays = 180
 )
 
-// Wait says why a name has outlasted its deadline, or is not restored although it is paid.
+// Wait says why a name has outlasted its deadline, or is not renewed or restored although it is paid.
 type Wait struct {
 	Name registry.DomainName
 	// LastDay was the last day for payment, and Until is when the name goes whatever the books say.
@@ -63,11 +63,10 @@ func waitOf(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain, la
 	if item.IsReleased {
 		return Wait{}
 	}
-	daysLeft := booksDays - min(booksDays, item.DaysWaited)
 	w := Wait{
 		Name:      d.Name,
 		LastDay:   lastDay,
-		Until:     policy.AddDays(Deadline(d), daysLeft),
+		Until:     endOfWait(d, item),
 		IsFinal:   isFinal(tx, d),
 		IsOverdue: item.DaysWaited > booksDays,
 		Payment:   billing.WaitingFor(tx, p.CustomerNumber, d.Name),
@@ -85,6 +84,12 @@ func waitOf(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain, la
 	return w
 }
 
+// endOfWait returns when the name of an item will have waited for booksDays.
+func endOfWait(d *registry.Domain, item *registry.PaymentItem) time.Time {
+	daysLeft := booksDays - min(booksDays, item.DaysWaited)
+	return policy.AddDays(Deadline(d), daysLeft)
+}
+
 // missingStatement returns a bank statement that the books lack up to a day, and whether they lack any. Unlike
 // billing.AccountBehind, it also waits for the very first statement of the main account, for up to booksDays.
 func missingStatement(tx *store.ReadTx, currency string, day time.Time, waited uint32) (billing.MissingStatement, bool) {
@@ -95,11 +100,14 @@ func missingStatement(tx *store.ReadTx, currency string, day time.Time, waited u
 	return missing, waited < booksDays && !billing.ReachesPast(tx, currency, day)
 }
 
-// waitOfRefused returns the wait of a paid restore that the rules refuse. Staff are told at once, because the name
-// is out of the DNS, and a lock keeps the name's deadline from ever coming.
+// waitOfRefused returns the wait of a paid order that the rules refuse. Staff are told of a restore at once, because
+// the name is out of the DNS, and a lock keeps the name's deadline from ever coming.
 func waitOfRefused(tx *store.ReadTx, d *registry.Domain, l, paid *line) Wait {
 	if l.RefusedAt.IsZero() || l.IsReleased || paid == nil {
 		return Wait{}
+	}
+	if l.Operation == registry.OperationRenew {
+		return Wait{Name: d.Name, LastDay: cmp.Or(l.LastDay, Deadline(d)), Until: endOfWait(d, l.PaymentItem), Refusal: paid.Refusal}
 	}
 	return Wait{
 		Name:      d.Name,
@@ -121,7 +129,7 @@ func WaitsOf(tx *store.ReadTx, p *registry.PaymentRequest) (waits []Wait) {
 	if !slices.ContainsFunc(p.Items, isHeld) {
 		return nil
 	}
-	s := spendingFor(tx, p)
+	s := spendingOf(tx, p)
 	for _, l := range s.of[p.Reference] {
 		d, found := tx.Domain(l.Name)
 		if !found || !isHeld(*l.PaymentItem) {

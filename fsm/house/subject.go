@@ -17,6 +17,11 @@ func Subject() core.Subject {
 				PrecedesDue: true, InEveryPart: true, Run: core.Exclusive(continueCarryOver),
 			},
 			{
+				Name: "account_checks", Title: "checking what the money of direct customers buys after an upgrade",
+				After: "thaw", Since: registry.LevelPaidIsBought, Tasks: core.Tasks(store.TaskAccountChecks),
+				PrecedesDue: true, InEveryPart: true, Run: core.Exclusive(continueAccountChecks),
+			},
+			{
 				Name: "direct_sales", Title: "carrying out the orders that direct customers have paid for",
 				After: "thaw", Since: registry.LevelDirectSales, Pending: hasRequestToCheck,
 				PrecedesDue: true, InEveryPart: true, Run: core.Exclusive(runSales),
@@ -83,8 +88,9 @@ func onTLDChanged(ctx *core.Context, _, next *registry.TLD) {
 // onLevelRaised starts the work that brings old data up to a new feature level.
 func onLevelRaised(ctx *core.Context, formerLevel uint32) {
 	beginCarryOver(ctx, formerLevel)
+	beginAccountChecks(ctx, formerLevel)
 	if formerLevel < registry.LevelNoHolderWaits && ctx.Has(registry.LevelNoHolderWaits) {
-		lookForDueNames(ctx) // the scan also finds the names without a holder, and the deleted names that are paid
+		lookForDueNames(ctx) // the scan also finds the names without a holder
 	}
 }
 

@@ -15,7 +15,9 @@ func findHeldNames(_ *Sender, tx *store.ReadTx) (found []occasion) {
 	var first string
 	tx.EachPaymentRequest(store.HeldRequests, func(p *registry.PaymentRequest) bool {
 		for _, h := range invoice.HeldNamesOf(tx, p) {
-			first = min(cmp.Or(first, h.Until), h.Until)
+			if !h.IsPaid || invoice.IsUrgent(tx, h.Until) { // a refused renewal can be listed long before its deadline
+				first = min(cmp.Or(first, h.Until), h.Until)
+			}
 		}
 		return first == ""
 	})

@@ -29,7 +29,7 @@ type BankPayment struct {
 	Currency  string `json:"currency"`
 	Reference string `json:"reference" doc:"The bank's reference."`
 	State     string `json:"state" enum:"booked,waiting,dismissed"`
-	Doubt     string `json:"doubt,omitempty" enum:"duplicate,reversal,debit,batch,no_reference,several_references,currency,fraction,former_person,returned,large,taken_back" doc:"Why it was not booked."`
+	Doubt     string `json:"doubt,omitempty" enum:"duplicate,reversal,debit,batch,no_reference,several_references,currency,fraction,former_person,returned,large,taken_back,surplus" doc:"Why it was not booked."`
 	Registrar string `json:"registrar,omitempty" doc:"The registrar that it was booked to, or else the one whose reference it quotes."`
 	Request   string `json:"payment_request,omitempty" doc:"The payment request of a direct customer, in the same way."`
 	Row       uint64 `json:"row,omitempty" doc:"Its row in the ledger."`
@@ -46,6 +46,7 @@ type BankPayment struct {
 	Proposed []PaymentShare `json:"proposed_shares,omitempty" doc:"What its references ask for, if it is for several customers."`
 
 	Suggested []PaymentShare `json:"suggested_requests,omitempty" doc:"The open requests whose references are one character away from one in its text, each with what it asks for."`
+	Choices   []PaymentShare `json:"open_requests,omitempty" doc:"The customer's other open requests, if a surplus waits, each with what it asks of this money. A share for payment_request is credit."`
 }
 
 // PaymentOf describes a payment.
@@ -109,6 +110,9 @@ func BilledNameOf(tx *store.ReadTx, p *store.BankPayment) (first string) {
 
 // Outcome says in words what became of the payment.
 func (p *BankPayment) Outcome() string {
+	if p.HasWaitingSurplus() {
+		return p.outcomeOfSurplus()
+	}
 	if p.Rest != "" {
 		return p.outcomeOfShares()
 	}

@@ -19,6 +19,7 @@ type PaymentShare struct {
 	Amount   string   `json:"amount"`
 	Row      uint64   `json:"row,omitempty" doc:"Its row in the ledger."`
 	Names    []string `json:"names,omitempty" doc:"Those of the request."`
+	Restores bool     `json:"restores,omitempty" doc:"It is set among open_requests if the request is for a deleted name."`
 	Customer uint64   `json:"customer,omitempty" doc:"The number of the request's customer."`
 	Balance  string   `json:"balance,omitempty" doc:"What the payer has now. Taking back more leaves a debt."`
 
@@ -69,7 +70,7 @@ func BookedShares(tx *store.ReadTx, p *store.BankPayment) []PaymentShare {
 
 // ProposedShares returns what the references of a payment ask for, if it is to be divided.
 func ProposedShares(tx *store.ReadTx, p *store.BankPayment) (shares []PaymentShare) {
-	if p.State == store.BankBooked || tx.FeatureLevel() < registry.LevelPaymentShares {
+	if p.State == store.BankBooked || p.Doubt == store.DoubtSurplus || tx.FeatureLevel() < registry.LevelPaymentShares {
 		return nil
 	}
 	isForSeveral := len(p.Shares) > 0

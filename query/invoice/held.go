@@ -85,6 +85,9 @@ func (h UnpaidName) Sentence() string {
 	if h.InRedemption && h.IsPaid {
 		return idn.Display(h.Name) + " is out of the DNS, and stays in redemption. " + h.ToDo
 	}
+	if h.IsPaid {
+		return idn.Display(h.Name) + " is not renewed yet. " + h.ToDo
+	}
 	if h.InRedemption {
 		return idn.Display(h.Name) + " stays in redemption until the books are complete, or you release it. " + h.ToDo
 	}

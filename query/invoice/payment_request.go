@@ -10,6 +10,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -37,7 +38,7 @@ type PaymentRequest struct {
 	Items       []RequestItem    `json:"items"`
 	Payments    []RequestPayment `json:"payments"`
 	Invoices    []Invoice        `json:"invoices"`
-	Held        []UnpaidName     `json:"held,omitempty" doc:"Its names that have outlasted their deadline, and wait for staff."`
+	Held        []UnpaidName     `json:"held,omitempty" doc:"Its names that wait for staff: they have outlasted their deadline, or are paid and refused."`
 }
 
 // RequestItem is a registry.PaymentItem as the command line and the API show it.
@@ -46,6 +47,7 @@ type RequestItem struct {
 	Name      string `json:"name"`
 	Years     uint32 `json:"years"`
 	Price     string `json:"price" doc:"With tax."`
+	Fee       string `json:"fee,omitempty" doc:"The part of the price that is a restore fee."`
 	State     string `json:"state" enum:"open,review,done,void"`
 	Refusal   string `json:"refusal,omitempty" doc:"Why the rules refused it although it was paid."`
 	Waived    string `json:"waived,omitempty" doc:"What staff have taken off the price."`
@@ -126,6 +128,9 @@ func RequestOf(tx *store.ReadTx, p *registry.PaymentRequest) PaymentRequest {
 		if item.Refusal != 0 {
 			shown.Refusal = item.Refusal.Error()
 		}
+		if item.FeeMinor != 0 {
+			shown.Fee = amount(item.FeeMinor)
+		}
 		if item.WaivedMinor != 0 {
 			shown.Waived = amount(item.WaivedMinor)
 		}
@@ -179,8 +184,22 @@ func (r *PaymentRequest) IsPartlyPaid() bool {
 	return r.State == RequestUnpaid && covered.IsPositive()
 }
 
-// Waiver returns the command that waives the shortfall of the request. amount must be equal to the
-// shortfall.
+// RestoreFee returns the fee in what the request still has to sell, or "" if there is none.
+func (r *PaymentRequest) RestoreFee() string {
+	var fee money.Amount
+	for _, item := range r.Items {
+		if item.State == string(registry.ItemOpen) && item.Fee != "" {
+			fee = fee.Plus(writtenAmount(item.Fee, r.Currency))
+		}
+	}
+	if fee.IsZero() {
+		return ""
+	}
+	return fee.Format(r.Currency)
+}
+
+// Waiver returns the command that waives the shortfall or the restore fee of the request. amount must be
+// equal to one of them.
 func (r *PaymentRequest) Waiver(amount string) (*fsmpb.Command, error) {
 	minor, err := registry.ParseAmount(amount, r.Currency)
 	if err != nil {

@@ -143,7 +143,11 @@ func newPaymentsCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				for _, p := range payments {
 					rows = append(rows, []string{fmt.Sprint(p.Number), p.Day, p.Amount + " " + p.Currency, p.Outcome(), p.Reference, p.Payer, p.Text})
 				}
-				return a.PrintList(payments, rows, strings.TrimRight(cli.FormatTable(rows), "\n"))
+				lines := []string{strings.TrimRight(cli.FormatTable(rows), "\n")}
+				for _, p := range payments {
+					lines = append(lines, p.SurplusAdvice()...)
+				}
+				return a.PrintList(payments, rows, strings.Join(lines, "\n"))
 			})
 		},
 	}

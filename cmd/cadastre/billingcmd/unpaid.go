@@ -8,21 +8,23 @@ import (
 
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/query/invoice"
+	"cadastre/registry/money"
 )
 
 func newWaiveCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	var amount, reason string
 	cmd := &cobra.Command{
 		Use:   "waive REFERENCE",
-		Short: "Let a direct customer off the rest of a payment request",
+		Short: "Let a direct customer off the rest of a payment request, or off a restore fee",
 		Long: `Sells the names of a request for what its customer has paid, as when their bank has taken a fee.
-The invoice has the lower price. The amount must be what the request still asks for.`,
+The invoice has the lower price. The amount must be what the request still asks for.
+To waive only the fee of a restore, give that fee as the amount. Nothing need be paid for that, and the year stays due.`,
 		Example: "  cadastre billing waive RF112762441082704374 --amount 0.50 --reason 'Fee of the bank'",
 		Args:    cobra.ExactArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if amount == "" || reason == "" {
-			return &cli.UsageError{Reason: "give the --amount that is missing, and a --reason"}
+			return &cli.UsageError{Reason: "give the --amount that is missing or the restore fee, and a --reason"}
 		}
 		return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
 			r, err := readRequest(ctx, client, args[0])
@@ -37,11 +39,15 @@ The invoice has the lower price. The amount must be what the request still asks 
 			if _, err := client.Commit(ctx, command); err != nil {
 				return err
 			}
-			return a.PrintResult(map[string]any{"reference": r.Reference, "waived": r.Due, "currency": r.Currency},
-				fmt.Sprintf("Waived %s %s. The request %s is now paid.", r.Due, r.Currency, r.Reference))
+			waived := money.Of(command.GetBillingWaive().GetAmountMinor()).Format(r.Currency)
+			text := fmt.Sprintf("Waived %s %s. The request %s is now paid.", waived, r.Currency, r.Reference)
+			if waived != r.Due {
+				text = fmt.Sprintf("Waived the restore fee of %s %s. The name returns once the rest of %s is paid.", waived, r.Currency, r.Reference)
+			}
+			return a.PrintResult(map[string]any{"reference": r.Reference, "waived": waived, "currency": r.Currency}, text)
 		})
 	}
-	cmd.Flags().StringVar(&amount, "amount", "", "the amount that is missing, with tax")
+	cmd.Flags().StringVar(&amount, "amount", "", "the amount that is missing, or the restore fee, with tax")
 	cmd.Flags().StringVar(&reason, "reason", "", paymentReasonHelp)
 	return cmd
 }

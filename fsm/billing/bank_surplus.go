@@ -1,0 +1,70 @@
+package billing
+
+import (
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/money"
+	"cadastre/store"
+)
+
+// The surplus of a customer's payment is what the requests that it quotes do not need.
+
+// Choice is what a customer's payment could be for.
+type Choice struct {
+	// Needed is what the quoted names and debts need.
+	Needed money.Amount
+	// Others are the customer's other requests that ask for money, the oldest first. There are none if the
+	// payment has no surplus, or repeats the payment of a finished request.
+	Others []OtherRequest
+}
+
+// OtherRequest is an open request that a payment does not quote.
+type OtherRequest struct {
+	Reference string
+	// Due is what the request asks of money that the bank had on the payment's day.
+	Due money.Amount
+	// IsInSum is set if a customer who pays all their requests can be taken to mean this one. A restore is not.
+	IsInSum bool
+}
+
+// noteQuotes remembers the requests that a new payment of the file quotes.
+func (im *bankImport) noteQuotes(given *fsmpb.BankPayment) {
+	for _, reference := range given.GetCreditorReferences() {
+		im.isQuoted[reference] = true
+	}
+}
+
+// divideSurplus plans the shares of a customer's payment that has no other doubt, and returns why its rest has to
+// wait, or "". A payment without shares and without a doubt is booked whole, so that any surplus is credit.
+//
+// For example, a customer has three requests of 12.10, and quotes one. A payment of 36.30 pays all three. One of 20.00
+// pays the quoted request, and leaves a credit of 7.90. One of 24.20 pays the quoted request, and 12.10 wait.
+func (im *bankImport) divideSurplus(p *store.BankPayment) store.BankDoubt {
+	if p.Customer == 0 || im.tx.FeatureLevel() < registry.LevelSurplusWaits {
+		return ""
+	}
+	choice := im.customers.ChoiceFor(im.tx, p)
+	surplus := p.Amount.Minus(choice.Needed)
+	others := slices.DeleteFunc(choice.Others, func(other OtherRequest) bool { return im.isQuoted[other.Reference] })
+	if !slices.ContainsFunc(others, func(other OtherRequest) bool { return !surplus.Less(other.Due) }) {
+		return ""
+	}
+	if choice.Needed.IsPositive() {
+		p.Shares = []store.BankShare{{PaidFor: p.PaidFor(), Amount: choice.Needed}}
+	}
+	var shares []store.BankShare
+	var sum money.Amount
+	for _, other := range others {
+		if other.IsInSum {
+			shares = append(shares, store.BankShare{PaidFor: registry.RegistrarID(other.Reference), Amount: other.Due})
+			sum = sum.Plus(other.Due)
+		}
+	}
+	if sum != surplus || len(shares) >= maxShares {
+		return store.DoubtSurplus
+	}
+	p.Shares = append(p.Shares, shares...)
+	return ""
+}

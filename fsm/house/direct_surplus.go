@@ -1,0 +1,158 @@
+package house
+
+import (
+	"slices"
+	"time"
+
+	"cadastre/fsm/billing"
+	"cadastre/fsm/core"
+	"cadastre/registry"
+	"cadastre/registry/money"
+	"cadastre/store"
+)
+
+// A renewal request is an offer, which a customer declines by silence. So the age of the requests does not tell
+// which of them the surplus of a payment is for. This file finds what a payment leaves to choose from.
+
+// ChoiceFor implements billing.Customers. It changes nothing.
+//
+// For example, a payment quotes a request for 12.10. The customer is also asked for 24.20 for two other names, and for
+// 72.60 to restore a name that was deleted before the bank had the payment. The choice has 12.10 as needed, and these
+// two requests.
+func (Customers) ChoiceFor(tx *store.ReadTx, p *store.BankPayment) (choice billing.Choice) {
+	paid, found := tx.PaymentRequest(p.Request)
+	if !found {
+		return choice
+	}
+	needed, isQuoted := neededByQuoted(tx, paid, p)
+	if len(isQuoted) == 0 && needed.IsZero() {
+		return choice // the payment repeats that of a finished request
+	}
+	if p.Amount.Greater(needed) {
+		choice = choiceBeside(tx, paid, isQuoted, p.Day)
+	}
+	choice.Needed = choice.Needed.Plus(needed)
+	return choice
+}
+
+// RequestsForSurplus returns the requests to which staff may give the waiting surplus of a payment. It is no part of Apply.
+func RequestsForSurplus(tx *store.ReadTx, p *store.BankPayment) []billing.OtherRequest {
+	paid, found := tx.PaymentRequest(p.Request)
+	if !found {
+		return nil
+	}
+	others := choiceBeside(tx, paid, nil, p.Day).Others
+	return slices.DeleteFunc(others, func(other billing.OtherRequest) bool { return other.Reference == paid.Reference })
+}
+
+// choiceBeside returns what the account of the request paid asks for besides the quoted names, of money that the bank
+// had on a day. The names on a recovered invoice leave no choice, and count as needed.
+func choiceBeside(
+	tx *store.ReadTx, paid *registry.PaymentRequest, isQuoted map[registry.DomainName]bool, day time.Time,
+) (choice billing.Choice) {
+	requests := requestsOfAccount(tx, paid)
+	s := spend(tx, requests)
+	for _, other := range requests {
+		all := s.of[other.Reference]
+		lines := slices.DeleteFunc(slices.Clone(all), func(l *line) bool { return isQuoted[l.Name] || l.isBought || l.isSetAside })
+		var price money.Amount
+		for _, l := range lines {
+			price = price.Plus(priceOn(tx, l, day))
+		}
+		due := money.Min(price, money.Of(other.AskedMinor))
+		wasDeleted := func(l *line) bool { return wasDeletedBefore(tx, l, day) }
+		switch {
+		case !due.IsPositive():
+		case hasLostInvoice(tx, other, lines):
+			choice.Needed = choice.Needed.Plus(due)
+		default:
+			// A request that shares a name with a quoted one is an alternative to that.
+			isInSum := len(lines) == len(all) && !slices.ContainsFunc(lines, wasDeleted)
+			choice.Others = append(choice.Others, billing.OtherRequest{Reference: other.Reference, Due: due, IsInSum: isInSum})
+		}
+	}
+	return choice
+}
+
+// neededByQuoted returns the names that a payment to the request paid quotes, and how much these names and the debts
+// of the quoted requests need. It foresees what markWanted and payDebts do once the payment is booked.
+func neededByQuoted(
+	tx *store.ReadTx, paid *registry.PaymentRequest, p *store.BankPayment,
+) (needed money.Amount, isQuoted map[registry.DomainName]bool) {
+	isQuoted = map[registry.DomainName]bool{}
+	stillAsked := map[string]money.Amount{} // by reference
+	references := slices.Compact(slices.Sorted(slices.Values(append([]string{paid.Reference}, p.Quoted...))))
+	for _, reference := range references {
+		old, found := tx.PaymentRequest(reference)
+		if !found || !shareAccount(old, paid) {
+			continue
+		}
+		needed = needed.Plus(money.Of(old.DebtMinor))
+		for _, item := range old.Items {
+			l := presentLine(tx, old, item, p.Day)
+			if l == nil || isQuoted[l.Name] {
+				continue
+			}
+			isQuoted[l.Name] = true
+			price := l.price()
+			if l.request != nil {
+				asked, isKnown := stillAsked[l.request.Reference]
+				if !isKnown {
+					asked = money.Of(l.request.AskedMinor)
+				}
+				price = money.Min(priceOn(tx, l, p.Day), asked)
+				stillAsked[l.request.Reference] = asked.Minus(price)
+			}
+			needed = needed.Plus(price)
+		}
+	}
+	return needed.Plus(tx.MoneyOf(paid).Total().Neg().AtLeastZero()), isQuoted
+}
+
+// presentLine returns what money that the bank had on a day buys for an item of a request, or nil. The line has no
+// request if the payment has yet to make or reopen one.
+func presentLine(tx *store.ReadTx, old *registry.PaymentRequest, item registry.PaymentItem, day time.Time) *line {
+	if isForSale(tx, old, &item) {
+		return &line{request: old, PaymentItem: &item}
+	}
+	if reopened, isOpen := reopenedItem(tx, old, item); isOpen && wasInTimeForOrder(tx, old, day) {
+		return &line{PaymentItem: &reopened}
+	}
+	d, found := tx.Domain(item.Name)
+	if !found || !isOfAccount(tx, old, d) {
+		return nil
+	}
+	if open := OpenRequestOf(tx, d); open != nil {
+		return &line{request: open, PaymentItem: itemFor(open, d.Name)}
+	}
+	next, isPayable := earlyItem(tx, d, tx.Now())
+	if !isPayable || isOwedFor(old, item) {
+		return nil
+	}
+	return &line{PaymentItem: &next}
+}
+
+// wasDeletedBefore reports whether a line is a restore, and was no longer a renewal on the given day.
+func wasDeletedBefore(tx *store.ReadTx, l *line, day time.Time) bool {
+	if l.Operation != registry.OperationRestore {
+		return false
+	}
+	d, _ := tx.Domain(l.Name) // a line's name exists, since the line is for sale
+	missedAt := core.MissedDeadline(tx, d)
+	return missedAt.IsZero() || day.After(tx.Calendar().Day(missedAt))
+}
+
+// hasLostInvoice reports whether the quoted ones among a request's lines are on a recovered invoice that awaits its sale.
+func hasLostInvoice(tx *store.ReadTx, p *registry.PaymentRequest, lines []*line) bool {
+	var names []string
+	for _, l := range lines {
+		if l.isWanted(registry.WantQuoted) {
+			names = append(names, string(l.Name))
+		}
+	}
+	if len(names) == 0 {
+		return false
+	}
+	isRepeated := func(i *store.Invoice) bool { return MayBeRepeatedAt(i, p.CreatedAt) }
+	return slices.ContainsFunc(tx.InvoicesAwaiting(SaleDigest(BuyerOf(tx, p).Name, names)), isRepeated)
+}

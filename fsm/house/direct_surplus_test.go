@@ -1,0 +1,192 @@
+package house_test
+
+import (
+	"fmt"
+	"testing"
+
+	"cadastre/query/invoice"
+	"cadastre/store"
+	"cadastre/test/logtest"
+)
+
+const surplusDay = "2027-02-20"
+
+// choiceShop has a customer who has let drop.example go, which was deleted on 30 January. On surplusDay they are asked
+// for 72.60 to restore it, and in three requests for 12.10 each for a, b and c, which expire on 1 March.
+func choiceShop(t *testing.T) shop {
+	s := newShop(t, "drop")
+	s.goTo("2026-03-01")
+	for _, name := range []string{"a", "b", "c"} {
+		s.Do("house", "contact_create", `"id": "jane-%s", "roid": "C", "email": "jane@mail.test",
+			"postal": [{"type": "loc", "name": "Jane Müller", "street": ["Seeweg 3"], "city": "Bern", "country_code": "CH"}]`, name)
+		s.Do("house", "domain_create", `"name": "%s.example", "roid": "D", "registrant": "jane-%[1]s", "fee": {"amount_minor": 9999}`, name)
+	}
+	s.goTo("2026-12-11", "2027-01-10", "2027-01-30", surplusDay)
+	return s
+}
+
+// wantNames compares drop, a, b and c.
+func (s shop) wantNames(drop, a, b, c string) {
+	s.T.Helper()
+	s.wantName("drop", drop)
+	s.wantName("a", a)
+	s.wantName("b", b)
+	s.wantName("c", c)
+}
+
+func (s shop) paymentWithChoices() *invoice.BankPayment {
+	p := s.firstPayment()
+	s.View(func(tx *store.ReadTx) {
+		stored, _ := tx.BankPayment(1)
+		p.Choices = invoice.SurplusChoices(tx, stored)
+	})
+	return p
+}
+
+func TestSurplusPaysAllOthersOrNoneOrWaits(t *testing.T) {
+	for surplus, want := range map[int64]struct{ outcome, others, credit string }{
+		0:           {"booked to", "2027", "0.00"},
+		1209:        {"booked to", "2027", "12.09"},
+		1210:        {"waits: a surplus of 12.10", "2027", "0.00"},
+		2419:        {"waits: a surplus of 24.19", "2027", "0.00"},
+		2420:        {"booked 12.10 to", "2028", "0.00"},
+		2421:        {"waits: a surplus of 24.21", "2027", "0.00"},
+		7260:        {"waits: a surplus of 72.60", "2027", "0.00"},
+		2420 + 7260: {"waits: a surplus of 96.80", "2027", "0.00"},
+	} {
+		t.Run(fmt.Sprint(surplus), func(t *testing.T) {
+			s := choiceShop(t)
+			a := s.requestFor("a")
+			s.imports(arrived(surplusDay, 1210+surplus, a))
+			s.wantIn(s.firstPayment().Outcome(), want.outcome)
+			s.wantNames("deleted", "2028", want.others, want.others)
+			s.wantMoney(a, want.credit+" 0.00")
+		})
+	}
+}
+
+func TestStaffChooseNamesOrCreditInOneStep(t *testing.T) {
+	for name, want := range map[string]struct{ drop, c, credit string }{
+		"":     {"deleted", "2027", "80.00"},
+		"c":    {"deleted", "2028", "67.90"},
+		"drop": {"2028", "2027", "7.40"},
+	} {
+		s := choiceShop(t)
+		a := s.requestFor("a")
+		s.imports(arrived(surplusDay, 1210+8000, a))
+		p := s.paymentWithChoices()
+		s.wantIn(p.Outcome(), "12.10 for b.example", "12.10 for c.example", "72.60 to restore drop.example")
+		_, err := p.SurplusShares([]string{s.requestFor("drop"), s.requestFor("b")})
+		s.wantIn(fmt.Sprint(err), "4.70 EUR more than the surplus")
+		var chosen []string
+		if name != "" {
+			chosen = append(chosen, s.requestFor(name))
+		}
+		shares, err := p.SurplusShares(chosen)
+		logtest.Check(t, err)
+		command, err := p.Division(shares, 0)
+		logtest.Check(t, err)
+		command.Actor = s.Build("operator", "tick", "").GetActor()
+		s.MustApply(command)
+		s.settle()
+		s.wantNames(want.drop, "2028", "2027", want.c)
+		s.wantMoney(a, want.credit+" 0.00")
+		if state := s.firstPayment().State; state != "booked" {
+			t.Errorf("the payment is %s", state)
+		}
+	}
+}
+
+// The grace period of b and c ends on 21 March.
+func TestWaitingSurplusPostponesDeletionAndKeepsItsDay(t *testing.T) {
+	s := choiceShop(t)
+	s.imports(arrived(surplusDay, 1210+1210, s.requestFor("a")))
+	s.goTo("2027-03-01", "2027-03-21")
+	s.waitUntil("2027-04-03")
+	s.wantNames("deleted", "2028", "2027", "2027")
+	s.waitUntil("2027-04-04")
+	s.wantNames("deleted", "2028", "deleted", "deleted")
+	s.wantIn(s.paymentWithChoices().Outcome(), "12.10 to restore c.example")
+	logtest.Check(t, s.decides(`"registrar": "c.example"`))
+	s.wantNames("deleted", "2028", "deleted", "2028")
+}
+
+func TestSumThatIsBookedAfterTheDeletionsPaysWhatWasAskedOnItsDay(t *testing.T) {
+	s := choiceShop(t)
+	a := s.requestFor("a")
+	s.waitUntil("2027-04-05")
+	s.wantNames("deleted", "deleted", "deleted", "deleted")
+	s.imports(arrived(surplusDay, 3630, a))
+	s.wantNames("deleted", "2028", "2028", "2028")
+	s.wantMoney(a, "0.00 0.00")
+}
+
+func TestSurplusBesideSeveralReferences(t *testing.T) {
+	for minor, c := range map[int64]string{3630: "2028", 4000: "2027"} {
+		s := choiceShop(t)
+		s.imports(arrived(surplusDay, minor, s.requestFor("a"), s.requestFor("b")))
+		s.wantNames("deleted", "2028", "2028", c)
+	}
+}
+
+func TestRequestThatAnotherPaymentOfTheFileQuotesIsNoChoice(t *testing.T) {
+	s := choiceShop(t)
+	s.imports(arrived(surplusDay, 2420, s.requestFor("a")), arrived(surplusDay, 1210, s.requestFor("c")))
+	s.wantNames("deleted", "2028", "2028", "2028")
+}
+
+func TestRepeatedPaymentIsCredit(t *testing.T) {
+	s := choiceShop(t)
+	a := s.requestFor("a")
+	s.pays(1210, a)
+	s.goTo("2027-02-27")
+	s.pays(1210, a)
+	s.wantNames("deleted", "2028", "2027", "2027")
+	s.wantMoney(a, "12.10 0.00")
+}
+
+func TestSurplusOfAPaymentByHandIsCredit(t *testing.T) {
+	s := choiceShop(t)
+	a := s.requestFor("a")
+	if row := s.paidOn(surplusDay, 1210+7260, a); row == 0 {
+		t.Error("the payment waits")
+	}
+	s.wantNames("deleted", "2028", "2027", "2027")
+	s.wantMoney(a, "72.60 0.00")
+}
+
+// The reference is that of last year, and the name has no request yet.
+func TestOldReferenceLeavesNoSurplus(t *testing.T) {
+	s := newShop(t, "one")
+	old := s.asks("one")
+	s.pays(1210, old)
+	s.goTo("2027-09-01")
+	s.Do("operator", "billing_request", `"names": ["new.example"], "registrant": "jane"`)
+	s.pays(1210+2420, old)
+	s.wantName("one", "2029")
+	s.wantName("new", "2028")
+}
+
+func TestLapsedOrderThatWasPaidInTimeGetsItsShare(t *testing.T) {
+	s := newShop(t, "one")
+	order := s.Do("operator", "billing_request", `"names": ["new.example"], "registrant": "jane"`).GetPaymentRequest()
+	s.goTo("2026-06-01", "2026-12-11")
+	s.imports(arrived("2026-02-01", 2420+2000, order))
+	s.wantName("new", "2027")
+	s.wantIn(s.firstPayment().Outcome(), "waits: a surplus of 20.00")
+}
+
+// The unquoted request had two names, of which drop.example was deleted before the payment.
+func TestSurplusAsksForNoNameThatHasLeftARequest(t *testing.T) {
+	s := newShop(t, "drop")
+	s.goTo("2026-02-01")
+	s.registers("keep", 1)
+	s.registers("other", 2)
+	s.goTo("2026-12-11", "2027-01-10", "2027-01-30", "2027-02-01")
+	order := s.asks("other")
+	s.pays(1210+1210, order)
+	s.wantName("keep", "2028")
+	s.goTo("2027-02-10")
+	s.paidOn("2027-02-10", 8000, order)
+	s.wantName("drop", "deleted")
+}
