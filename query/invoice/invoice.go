@@ -58,6 +58,7 @@ type InvoiceDocument struct {
 	ConvertedTax     *ConvertedTax        `json:"converted_tax,omitempty"`
 	Language         string               `json:"language,omitempty"`
 	Texts            []BillingText        `json:"texts,omitempty" doc:"The registry's own texts, with which it was issued."`
+	Rules            string               `json:"rules,omitempty" enum:"en16931,peppol" doc:"What its UBL file declares. A document of 0.7.0 or earlier lacks this, and declares Peppol."`
 	// Letterhead is the revision of the settings that has the logo.
 	Letterhead uint64 `json:"letterhead"`
 	Logo       []byte `json:"-"`
@@ -152,6 +153,9 @@ func DocumentOf(tx *store.ReadTx, i *store.Invoice) (*InvoiceDocument, error) {
 	}
 	if i.Direct != nil {
 		d.completeDirect(i, tx.Calendar())
+	}
+	if i.HasCheckedRules {
+		d.Rules = rulesOf(&d.Seller, &d.Buyer.Party)
 	}
 	return d, nil
 }

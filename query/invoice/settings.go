@@ -28,7 +28,7 @@ type BillingParty struct {
 	Region             string   `json:"region,omitempty" toml:"region"`
 	Country            string   `json:"country,omitempty" toml:"country" doc:"Two capital letters of ISO 3166-1, or XK."`
 	TaxNumber          string   `json:"tax_number,omitempty" toml:"tax_number" doc:"A VAT number begins with its country's code."`
-	RegistrationNumber string   `json:"registration_number,omitempty" toml:"registration_number"`
+	RegistrationNumber string   `json:"registration_number,omitempty" toml:"registration_number" doc:"It may begin with its scheme, as in 0106:12345678."`
 	Email              string   `json:"email,omitempty" toml:"email"`
 	ElectronicAddress  string   `json:"electronic_address,omitempty" toml:"electronic_address" example:"0208:0123456749"`
 }
@@ -292,7 +292,7 @@ func (p *BillingParty) Texts() []Text {
 		{"region", "Region", "state or province", &p.Region},
 		{"country", "Country", "two capital letters, such as NL", &p.Country},
 		{"tax-number", "Tax number", "VAT number with its country prefix, or another tax number", &p.TaxNumber},
-		{"registration-number", "Registration number", "number in the register of companies", &p.RegistrationNumber},
+		{"registration-number", "Registration number", "number in the register of companies, which may have its scheme, as in 0106:12345678", &p.RegistrationNumber},
 		{"email", "E-mail", "e-mail address for invoices", &p.Email},
 		{"electronic-address", "Electronic address", "address in a network for e-invoices, such as 0208:0123456749", &p.ElectronicAddress},
 	}

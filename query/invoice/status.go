@@ -20,6 +20,7 @@ type BillingStatus struct {
 	Months     []ClosedMonth       `json:"months"`
 	Incomplete []IncompleteDetails `json:"incomplete" doc:"Registrars whose invoices would lack something."`
 	Warnings   []string            `json:"warnings" doc:"What waits for staff, and what to consider before the next closing."`
+	Peppol     []string            `json:"peppol,omitempty" doc:"Why invoices will declare EN 16931 alone, and not Peppol. This stops nothing."`
 }
 
 // ClosedMonth is a month that is fixed for good.
@@ -54,6 +55,7 @@ func ReadStatus(tx *store.ReadTx) *BillingStatus {
 		s.Closing, s.NextMonth, s.WaitsFor = c.Month.String(), c.Month.String(), string(c.WaitsFor)
 	}
 	if settings, found := tx.BillingSettings(0); found && !settings.NoInvoices {
+		s.Peppol = peppolRemarks(tx, settings)
 		missingFor := lacksInOpenMonths(tx, settings)
 		for _, r := range tx.Registrars() {
 			if missing := missingFor(r); missing != "" && !r.House {

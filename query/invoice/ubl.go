@@ -12,8 +12,9 @@ import (
 )
 
 const (
-	ublCustomization = "urn:cen.eu:en16931:2017#compliant#urn:fdc:peppol.eu:2017:poacc:billing:3.0"
-	ublProfile       = "urn:fdc:peppol.eu:2017:poacc:billing:01:1.0"
+	ublEN16931       = "urn:cen.eu:en16931:2017"
+	ublPeppol        = ublEN16931 + "#compliant#urn:fdc:peppol.eu:2017:poacc:billing:3.0"
+	ublPeppolProfile = "urn:fdc:peppol.eu:2017:poacc:billing:01:1.0"
 	ublNamespace     = "urn:oasis:names:specification:ubl:schema:xsd:"
 	// ublDecimals is the most that EN 16931 allows in an amount.
 	ublDecimals = 2
@@ -89,8 +90,12 @@ func (d *InvoiceDocument) ubl(rounding ublRounding) []byte {
 	money := func(name, value string) element { return basic(name, ublAmount(value), "currencyID", i.Currency) }
 	first, last := d.Period()
 	home := cmp.Or(d.ConvertedTax, &ConvertedTax{})
+	customization, profile := ublPeppol, ublPeppolProfile
+	if d.Rules == RulesEN16931 {
+		customization, profile = ublEN16931, ""
+	}
 	parts := []element{
-		basic("CustomizationID", ublCustomization), basic("ProfileID", ublProfile), basic("ID", i.Number), basic("IssueDate", i.IssuedOn), basic("DueDate", i.DueOn),
+		basic("CustomizationID", customization), basic("ProfileID", profile), basic("ID", i.Number), basic("IssueDate", i.IssuedOn), basic("DueDate", i.DueOn),
 		basic(root+"TypeCode", code), basic("Note", strings.TrimSpace(rounding.note+" "+d.exchangeNote())), basic("DocumentCurrencyCode", i.Currency),
 		basic("TaxCurrencyCode", home.Currency), basic("BuyerReference", d.Buyer.BuyerReference),
 		aggregate("InvoicePeriod", basic("StartDate", first), basic("EndDate", last)),
@@ -160,7 +165,11 @@ func (d *InvoiceDocument) ublParty(p *BillingParty, id string) element {
 		country = "1A" // its code in the list of EN 16931 (BR-CL-14)
 	}
 	var taxNumber element
-	registration := p.RegistrationNumber
+	registerScheme, registration := d.Registration(p)
+	var ofRegister []string
+	if registerScheme != "" {
+		ofRegister = []string{"schemeID", registerScheme}
+	}
 	switch isVAT := (*registry.Party)(p).HasVATNumber(); {
 	case p.TaxNumber == "", isVAT && d.isOutsideVAT(): // BR-O-02
 	case isVAT:
@@ -175,6 +184,6 @@ func (d *InvoiceDocument) ublParty(p *BillingParty, id string) element {
 		aggregate("PostalAddress", basic("StreetName", street[0]),
 			basic("AdditionalStreetName", street[1]), basic("CityName", p.City), basic("PostalZone", p.PostalCode),
 			basic("CountrySubentity", p.Region), aggregate("AddressLine", basic("Line", street[2])), aggregate("Country", basic("IdentificationCode", country))),
-		taxNumber, aggregate("PartyLegalEntity", basic("RegistrationName", p.Name), basic("CompanyID", registration)),
+		taxNumber, aggregate("PartyLegalEntity", basic("RegistrationName", p.Name), basic("CompanyID", registration, ofRegister...)),
 		aggregate("Contact", basic("ElectronicMail", p.Email)))
 }

@@ -51,7 +51,7 @@ func newStatusCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				if len(rows) > 1 {
 					text = strings.TrimRight(cli.FormatTable(rows), "\n") + "\n"
 				}
-				return a.PrintResult(status, text+statusText(status))
+				return a.PrintResult(status, strings.Join(append([]string{text + statusText(status)}, status.Peppol...), "\n"))
 			})
 		},
 	}

@@ -196,22 +196,23 @@ func labelled(label, value string) string {
 	return label + ": " + value
 }
 
-func (s *sheet) numbersOf(p *invoice.BillingParty) []string {
+func (s *sheet) numbersOf(d *invoice.InvoiceDocument, p *invoice.BillingParty) []string {
 	label := s.words.Text("invoice.tax_number")
 	if (*registry.Party)(p).HasVATNumber() {
 		label = s.words.Text("invoice.vat_number")
 	}
-	return []string{labelled(label, p.TaxNumber), labelled(s.words.Text("invoice.registration_number"), p.RegistrationNumber)}
+	_, registration := d.Registration(p)
+	return []string{labelled(label, p.TaxNumber), labelled(s.words.Text("invoice.registration_number"), registration)}
 }
 
 // head draws both parties, the title and the dates.
 func (s *sheet) head() {
 	d, i := s.d, &s.d.Invoice
 	seller := s.block(right-halfWidth, top, halfWidth, strong(), true, d.Seller.Name)
-	seller = s.block(right-halfWidth, seller, halfWidth, faint(), true, slices.Concat(addressOf(&d.Seller), []string{d.Seller.Email}, s.numbersOf(&d.Seller))...)
+	seller = s.block(right-halfWidth, seller, halfWidth, faint(), true, slices.Concat(addressOf(&d.Seller), []string{d.Seller.Email}, s.numbersOf(d, &d.Seller))...)
 	buyer := s.block(left, max(addressTop, s.y+6), halfWidth, style{size: 10, isBold: true}, false, d.Buyer.Party.Name)
 	buyer = s.block(left, buyer, halfWidth, style{size: 10}, false, addressOf(&d.Buyer.Party)...)
-	s.y = max(seller, s.block(left, buyer+2, halfWidth, faint(), false, s.numbersOf(&d.Buyer.Party)...), 82) + 8
+	s.y = max(seller, s.block(left, buyer+2, halfWidth, faint(), false, s.numbersOf(d, &d.Buyer.Party)...), 82) + 8
 	s.room(40)
 	s.y = s.block(left, s.y, right-left, style{size: 16, isBold: true}, false, s.title()) + 2
 	if i.Request != "" {
