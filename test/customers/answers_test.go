@@ -148,4 +148,11 @@ type bankPayment struct {
 	Request                 string `json:"payment_request"`
 	Amount                  amount
 	Day                     date
+	Shares                  []share
+}
+
+// share is a part of a payment.
+type share struct {
+	To     string
+	Amount amount
 }

@@ -24,6 +24,7 @@ func (s *story) audit() {
 		s.auditAccount(p, withMoney, open)
 	}
 	s.auditNames()
+	s.auditPaidRequests(open)
 	s.auditLostTerms()
 	for _, p := range s.people {
 		s.auditWishes(p, open)
@@ -79,6 +80,7 @@ func (s *story) readSale(reference string) {
 		if slices.Contains(s.sold[reference], i) {
 			continue
 		}
+		s.auditFee(p, reference, i)
 		if paid := p.paidRenewal(i.Name); paid != nil && i.Operation == "restore" {
 			s.hold(i.Price <= paid.Price, "%v had paid %d for %s in time, and is charged %d", p, paid.Price, i.Name, i.Price)
 			s.note("returns without a fee", p, i.Name)
@@ -159,6 +161,9 @@ func (s *story) readMovements(p *person) (paid, returned amount) {
 		if e.bookedFor() == p && (e.kind == "payout" || e.state == "booked" || e.state == "misassigned") {
 			paid += e.amount
 		}
+		if e.person == p {
+			paid += e.bookedPart
+		}
 		if e.person == p && e.kind == "return" {
 			if returned -= e.amount; e.state != "booked" || !e.isAudited {
 				p.lostMoneyOn, p.newAmountOn, e.isAudited = s.today(), s.today(), e.state == "booked"
@@ -231,7 +236,7 @@ func (s *story) hasPaidTowards(p *person, r *request) bool {
 	}
 	return slices.ContainsFunc(s.bank.entries, func(e *entry) bool {
 		isRecent := until.Sub(e.day) < 180*day || r.Items[0].Operation == "create"
-		return e.person == p && e.request != "" && isRecent && shareName(s.requests[e.request].Items, r.Items)
+		return e.person == p && e.request != "" && isRecent && (shareName(s.requests[e.request].Items, r.Items) || e.hasShareFor(r.Reference))
 	})
 }
 
@@ -253,25 +258,26 @@ func (s *story) auditWish(p *person, w *wish, i item, open []*request) (isOver b
 		}
 		return true
 	}
-	isBooked := w.payment.state == "booked"
+	isBooked := w.isBooked()
 	isDeleted := n != nil && n.isDeleted
 	hasMoneyBack := !p.lostMoneyOn.Before(w.readOn)
 	if isDeleted && isBooked && restoreWithoutFee(open, i) != nil && p.hasLostMoneySince(w.readOn) {
-		return false // they are asked for the rest
+		s.excuse(askedToReplace, p, w, i)
+		return false
 	}
 	if isDeleted && isBooked && i.Operation == "renew" && hasMoneyBack {
+		s.excuse(deletedAfterMoneyBack, p, w, i)
 		return true
 	}
 	if isDeleted && isBooked && s.isCreditElsewhere(p, w, open) {
-		s.note("unquoted money that went to another name", p, i.Name)
+		s.excuse(creditElsewhere, p, w, i)
 		return true
 	}
 	isOpen := slices.ContainsFunc(open, func(r *request) bool { return r.Reference == w.request })
 	isEarly := i.Operation == "renew" && !isDeleted && w.expiry[i.Name].After(s.today())
 	fallsShort := s.hasBouncedSince(p, w.readOn) || w.usesCredit && hasMoneyBack
 	if isBooked && !isOpen && (i.Operation != "renew" || isEarly) && fallsShort {
-		// Money that the amount had counted on is back at the customer's bank, and the order ended before the rest came.
-		s.note("orders that ended after money went back", p, i.Name)
+		s.excuse(orderEnded, p, w, i)
 		return true
 	}
 	s.hold(n == nil || n.holder == p, "%v has lost %s, although %s paid what %s asked", p, i.Name, w.payment.id, w.request)
@@ -279,18 +285,20 @@ func (s *story) auditWish(p *person, w *wish, i item, open []*request) (isOver b
 		return false
 	}
 	if isEarly && !isOpen && w.usesCredit && p.hadStrangersMoneyOn(w.readOn) {
-		// Only a stranger's money had lowered the amount. The name is not due, and the payment is credit for it.
-		s.note("early orders that lapsed without a stranger's money", p, i.Name)
+		s.excuse(orderLapsed, p, w, i)
 		return true
 	}
-	mayLackMoney := i.Operation == "restore" && (w.usesCredit || hasMoneyBack) // she is then asked for the rest
-	if isDeleted && n.lock != nil {
-		s.hold(mayLackMoney || isHeldAsPaid(s.heldNames(), i.Name), "%v has paid for %s with %s, and staff are not told of its lock", p, i.Name, w.payment.id)
+	if isDeleted && n.lock != nil && isHeldAsPaid(s.heldNames(), i.Name) {
 		return false
 	}
-	s.hold(!isDeleted || mayLackMoney, "%s of %v stays deleted, although %s paid what %s asked", i.Name, p, w.payment.id, w.request)
+	if isDeleted && i.Operation == "restore" && (w.usesCredit || hasMoneyBack) {
+		s.excuse(restoreLacksCredit, p, w, i)
+	} else {
+		s.hold(!isDeleted, "%s of %v stays deleted and staff are not told, although %s paid what %s asked", i.Name, p, w.payment.id, w.request)
+	}
 	isOverdue := s.today().After(w.readOn.Add(120*day)) && s.today().After(w.payment.bookedOn.Add(30*day))
-	s.hold(!isOverdue || isDeleted && hasMoneyBack, "%v has not got %s, although %s paid what %s asked", p, i.Name, w.payment.id, w.request)
+	mayWait := isDeleted && (hasMoneyBack || n.lock != nil) // it has its excuse by now
+	s.hold(!isOverdue || mayWait, "%v has not got %s, although %s paid what %s asked", p, i.Name, w.payment.id, w.request)
 	return false
 }
 

@@ -43,6 +43,12 @@ type entry struct {
 	state    string
 	number   int
 	bookedTo string
+	// unquoted has the other requests that the payer means it for, with their amounts.
+	unquoted []share
+	// shares is what is booked of it if it is divided. bookedPart is their sum while its surplus waits.
+	shares     []share
+	bookedPart amount
+	hasSurplus bool
 	// returns is the payment that it takes back.
 	returns *entry
 	// isLost is set if it was reported after the backup.

@@ -75,7 +75,11 @@ func (s *story) readPayments() {
 			e.bookedOn = s.today()
 			s.note("booked", e.id, e.person)
 		}
+		if e.state == "imported" && state == "booked" && len(e.unquoted) > 0 && len(found[0].Shares) > 1 {
+			s.note("surpluses that paid the other requests", e.id, e.person, found[0].Shares)
+		}
 		e.state = state
+		s.readShares(e, found[0])
 		e.number = found[0].Number
 		e.bookedTo = found[0].Request
 		if e.isDone() && e.bookedTo != "" && len(e.together) == 1 { // auditAccount sees to the shares
@@ -88,6 +92,20 @@ func (s *story) readPayments() {
 	s.hold(len(listed) == 0, "the bank never had the payments %v", listed)
 }
 
+// readShares notes how a payment is divided, and how much of it is booked while its surplus waits.
+func (s *story) readShares(e *entry, listed bankPayment) {
+	before := e.bookedPart
+	e.shares = listed.Shares
+	e.hasSurplus = listed.State == "waiting" && listed.Doubt == surplusDoubt
+	e.bookedPart = 0
+	if e.hasSurplus && e == e.together[0] {
+		e.bookedPart = sum(e.shares, func(booked share) amount { return booked.Amount })
+	}
+	if e.bookedPart > before {
+		e.person.newAmountOn = s.today()
+	}
+}
+
 // decide has the bookkeeper find out what each waiting payment is for.
 func (s *story) decide() {
 	for _, e := range s.bank.entries {
@@ -97,6 +115,8 @@ func (s *story) decide() {
 		case e.kind == "return" && e.returns.state == "misassigned": // that is taken back first
 		case e.kind == "payout" || e.kind == "fee":
 			s.decideOnPayment(e, "dismiss", object{"reason": "booked by hand"})
+		case e.hasSurplus, len(e.unquoted) > 0:
+			s.placeMoney(e)
 		case len(e.together) > 1:
 			var shares []object
 			for _, part := range e.together {

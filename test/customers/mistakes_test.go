@@ -178,7 +178,7 @@ func (s *story) takeBack(m *mistake) {
 // payment is not booked yet. Once it is booked, readMailOfCustomers does that.
 func (s *story) payRaisedAmounts(p *person) {
 	for _, w := range p.wishes {
-		if !w.usesCredit || w.payment.state == "booked" {
+		if !w.usesCredit || w.isBooked() {
 			continue
 		}
 		now, _ := s.wishFor(w.request)
@@ -200,8 +200,8 @@ func (s *story) unspentOn(m *mistake) amount {
 // paidTowards returns all that is booked for the request of a mistake, rightly or wrongly.
 func (s *story) paidTowards(m *mistake) (paid amount) {
 	for _, e := range s.bank.entries {
-		isHers := e.person == m.holder && e.state == "booked" && e.amount > 0
-		if isHers && (e.bookedTo == m.request || e.request == m.request || strings.Contains(e.text, m.request)) {
+		isHers := e.person == m.holder && (e.state == "booked" || e.bookedPart > 0) && e.amount > 0
+		if isHers && (e.hasShareFor(m.request) || e.quotes(m.request)) {
 			paid += e.amount
 		}
 		if e.state == "misassigned" && e.mistake.request == m.request {

@@ -21,6 +21,19 @@ type wish struct {
 	usesCredit bool
 	// isUnquoted is set if her payment has only the reference of another request.
 	isUnquoted bool
+	// isExcused has the names for which an excuse is counted.
+	isExcused map[string]bool
+}
+
+// isBooked reports whether the books have the money for a wish. A waiting surplus delays no quoted name.
+func (w *wish) isBooked() bool {
+	return w.payment.state == "booked" || (w.payment.bookedPart > 0 && !w.isUnquoted)
+}
+
+// addWish notes that a person has paid in full and in time.
+func (s *story) addWish(p *person, w *wish) {
+	p.wishes = append(p.wishes, w)
+	s.counts["wishes"] += len(w.items)
 }
 
 const textWithoutReference = "domain renewal"
@@ -44,6 +57,7 @@ func (s *story) learn(r *request) {
 	s.hold(cmp.Or(s.customers[r.Customer], p) == p, "%v and %v are both customer %d", p, s.customers[r.Customer], r.Customer)
 	s.hold(cmp.Or(p.customer, r.Customer) == r.Customer, "%v is both customer %d and %d", p, p.customer, r.Customer)
 	s.owners[r.Reference], s.customers[r.Customer], p.customer = p, p, r.Customer
+	s.noteTerms(r)
 }
 
 // readMailOfCustomers has customers decide on new requests, and pay the rest where they must expect to be asked for it.
@@ -65,7 +79,12 @@ func (s *story) readMailOfCustomers() {
 			if w.payment == nil || at < 0 || open[at].Due == 0 || len(open[at].itemsThatAre("open")) == 0 {
 				continue
 			}
-			w.usesCredit = w.usesCredit || s.isCreditElsewhere(p, w, open)
+			if !w.usesCredit && s.isCreditElsewhere(p, w, open) {
+				w.usesCredit = true
+				for _, i := range w.items {
+					s.excuse(creditElsewhere, p, w, i)
+				}
+			}
 			s.hold(w.usesCredit || !p.lostMoneyOn.Before(w.readOn), "%v has paid the price of %s with %s, and is asked for %d more", p, w.request, w.payment.id, open[at].Due)
 			s.onBankDay(time.Time{}, func() { // the mail came during the step
 				w.payment = s.addEntry(&entry{kind: "payment", person: p, amount: open[at].Due, text: w.request, request: w.request})
@@ -105,12 +124,16 @@ func (s *story) decideOn(r *request) {
 	if way == "one reference" { // she acts when her names stop working
 		ignores = map[string]int{"create": 5, "renew": 60, "restore": 10}
 	}
+	if way == "all with one reference" { // she answers each request that she has not given up
+		ignores = nil
+		delay = s.days(15, 44)
+	}
 	switch operation := items[0].Operation; {
 	case operation == "restore" && p.paidRenewal(items[0].Name) != nil: // she does not pay twice
 		return
 	case len(p.contacts) == 0:
 		way = "exact"
-	case s.chance(ignores[operation]):
+	case s.givesUp(p, items), s.chance(ignores[operation]):
 		return
 	case way == "late" && operation == "renew":
 		delay = s.days(60, 85)
@@ -142,7 +165,7 @@ func (s *story) wishFor(reference string) (*wish, *request) {
 		return nil, nil
 	}
 	r := decode[*request](s.node, a.body)
-	w := &wish{request: reference, items: r.itemsThatAre("open"), expiry: map[string]time.Time{}, readOn: s.today()}
+	w := &wish{request: reference, items: r.itemsThatAre("open"), expiry: map[string]time.Time{}, readOn: s.today(), isExcused: map[string]bool{}}
 	for _, i := range w.items {
 		if known := s.names[i.Name]; known != nil {
 			w.expiry[i.Name] = known.expires
@@ -168,7 +191,10 @@ func (s *story) pay(p *person, reference, way string) {
 		if w == nil {
 			return
 		}
-		w.isUnquoted = way == "one reference" && each != e.request
+		w.isUnquoted = hasOneReference(way) && each != e.request
+		if w.isUnquoted {
+			e.unquoted = append(e.unquoted, share{each, r.Due})
+		}
 		if e.amount += r.Due; len(w.items) == 0 && len(references) == 1 { // she has not noticed that it is over
 			e.amount = s.requests[each].Due
 		} else if len(w.items) > 0 {
@@ -187,13 +213,13 @@ func (s *story) pay(p *person, reference, way string) {
 	s.addEntry(e)
 	for _, w := range wishes {
 		if w.payment = e; isWhole && !e.day.After(payBy) {
-			p.wishes = append(p.wishes, w)
+			s.addWish(p, w)
 		}
 	}
 	if isWhole && way != "old reference" {
 		s.notePurchases(e, wishes)
 	}
-	if way == "one reference" {
+	if hasOneReference(way) {
 		s.countSum(wishes)
 	}
 	s.followUp(e, way)
@@ -215,11 +241,17 @@ func (p *person) paidAtOnce(reference, way string) []string {
 		return slices.Clone(p.unpaid[:min(len(p.unpaid), 6)])
 	}
 	other := slices.IndexFunc(p.unpaid, func(r string) bool { return r != reference })
+	if way == "all with one reference" {
+		others := slices.DeleteFunc(slices.Clone(p.unpaid), func(r string) bool { return r == reference })
+		return append([]string{reference}, others...)
+	}
 	if way == "one reference" && other >= 0 {
 		return []string{reference, p.unpaid[other]}
 	}
 	return []string{reference}
 }
+
+func hasOneReference(way string) bool { return strings.HasSuffix(way, "one reference") }
 
 // lastDay returns the day by which the bank must have the money for all names of a request.
 func (s *story) lastDay(r *request) time.Time {
@@ -246,7 +278,7 @@ func (s *story) payInHerWay(e *entry, way string) bool {
 	case way == "mistyped":
 		e.text = e.text[:len(e.text)-1]
 		e.isUnclear = true
-	case way == "one reference":
+	case hasOneReference(way):
 		e.text = e.request
 	case way == "old account":
 		e.account = &s.bank.old

@@ -14,9 +14,12 @@ type person struct {
 	name, email, street string
 	from                net.IP
 	// ways are how she pays, each with the same chance.
-	ways     []string
-	customer uint64
-	contacts []string
+	ways []string
+	// givesUpPercent is how often she lets the names of a request go, and givenUp has those names.
+	givesUpPercent int
+	givenUp        map[string]bool
+	customer       uint64
+	contacts       []string
 	// unpaid has the requests that she means to pay, and wishes those that she has paid in full and in time.
 	unpaid    []string
 	wishes    []*wish
@@ -66,7 +69,7 @@ type name struct {
 func (s *story) newPerson(n int) *person {
 	return &person{
 		name: fmt.Sprint("Customer ", string(rune('A'+n))), email: fmt.Sprintf("c%d@mail.test", max(n, 1)), street: fmt.Sprint(n, " Main Street"), from: net.IPv4(127, 0, 7, byte(n+1)),
-		orders: map[string]time.Time{}, lastPaid: map[string]string{},
+		orders: map[string]time.Time{}, lastPaid: map[string]string{}, givenUp: map[string]bool{}, givesUpPercent: 3,
 		ways: pick(s,
 			[]string{"exact", "exact", "spaces", "card", "card", "late"},
 			[]string{"together", "together", "one reference"},

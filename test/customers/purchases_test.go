@@ -38,12 +38,14 @@ func hasName(items []item, text string) bool {
 	return slices.ContainsFunc(items, func(i item) bool { return i.Name == text })
 }
 
-// hasPaidInFull reports whether a booked purchase covers an item of a request. One of a renewal also covers a restore without a fee,
-// unless that renewal has been sold itself.
+// hasPaidInFull reports whether a booked purchase covers an item of a request. One of a renewal also covers the
+// restore of the same term without a fee, unless that renewal has been sold itself.
 func (s *story) hasPaidInFull(p *person, reference string, sold item) bool {
 	for _, bought := range p.purchases {
-		isReplaced := sold.Operation == "restore" && !hasName(s.sold[bought.request], sold.Name)
-		if bought.payment.state != "booked" || bought.request != reference && !isReplaced {
+		isSameTerm := s.terms[term{bought.request, sold.Name}].Equal(s.terms[term{reference, sold.Name}])
+		isReplaced := sold.Operation == "restore" && isSameTerm && !hasName(s.sold[bought.request], sold.Name)
+		isBooked := bought.payment.state == "booked" || bought.payment.bookedPart > 0
+		if !isBooked || (bought.request != reference && !isReplaced) {
 			continue
 		}
 		if slices.ContainsFunc(bought.items, func(i item) bool { return i.Name == sold.Name && i.Price >= sold.Price }) {
@@ -87,7 +89,7 @@ func (s *story) isCreditElsewhere(p *person, w *wish, open []*request) bool {
 	return slices.ContainsFunc(uses, func(i item) bool { return !hasName(s.requests[w.request].Items, i.Name) })
 }
 
-// countSum counts a payment for two requests that quotes only the first.
+// countSum counts a payment for several requests that quotes only the first.
 func (s *story) countSum(wishes []*wish) {
 	if len(wishes) < 2 {
 		return

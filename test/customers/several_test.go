@@ -16,9 +16,13 @@ const agencyClients = 3
 func (s *story) importHolders() {
 	domains := "name,sponsor,registrant,expires_at\n"
 	contacts := "id,sponsor,name_int,email,street_int,city_int,country_code_int\n"
-	for range 2 {
+	holders := s.people[:agencyClients+3]
+	for round := range 7 {
+		if round == 2 { // the last one has several requests open at most times
+			holders = holders[len(holders)-1:]
+		}
 		expires := s.now.AddDate(1, 0, 0).Add(s.days(0, 120))
-		for _, p := range s.people[:agencyClients+3] {
+		for _, p := range holders {
 			text := s.newName()
 			id := "old-" + strings.TrimSuffix(text, ".example")
 			domains += fmt.Sprintf("%s,house,%s,%s\n", text, id, expires.Format(time.RFC3339))
@@ -101,7 +105,7 @@ func (s *story) compete() {
 		s.later(time.Duration(1+turns[n])*day, func() {
 			w.payment = s.addEntry(&entry{kind: "payment", person: p, amount: r.Due, text: r.Reference, request: r.Reference})
 			if turns[n] == 0 {
-				p.wishes = append(p.wishes, w)
+				s.addWish(p, w)
 			}
 		})
 	}

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
@@ -28,7 +30,7 @@ var (
 		"returns after " + registryLock, "returns after " + updateStatus, "timely payments booked under a lock", "locked names kept past their purge",
 		"CSV files of the main account", "empty CSV files of the old account", "files that found their account", "files refused without their account",
 		"wrong assignments", "debts left", "debts cancelled", "sums with one reference", "restores paid without their reference",
-		"lost sales repeated",
+		"lost sales repeated", "names given up", "waits: " + surplusDoubt, "surpluses that paid the other requests", "fees that were asked for",
 	}
 )
 
@@ -52,6 +54,7 @@ type story struct {
 	bank     bank
 	agenda   []errand
 	counts   map[string]int
+	excuses  map[excuse]int
 	history  []string
 
 	prices map[string]amount
@@ -71,6 +74,7 @@ type story struct {
 	names     map[string]*name
 	documents map[string]document
 	sold      map[string][]item // by reference
+	terms     map[term]time.Time
 	closed    []closedMonth
 	// awayUntil is when the bookkeeper is back from her two months' leave.
 	awayUntil time.Time
@@ -98,11 +102,19 @@ func TestStoryDirectCustomers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	run := &tally{excuses: map[excuse]int{}}
+	t.Cleanup(func() { // after the parallel stories
+		t.Logf("%d wishes, with the excuses %v; the surplus of %d of %d payments waited", run.wishes, run.excuses, run.surpluses, run.payments)
+		if err := run.verdict(); err != nil {
+			t.Error(err)
+		}
+	})
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			s := newStory(t, program, seed)
 			s.play()
+			run.add(s)
 			if seed == defaultSeed && *months == defaultMonths {
 				s.requireEvents(eventsOfDefaultStory)
 			}
@@ -116,9 +128,11 @@ func newStory(t *testing.T, program string, seed uint64) *story {
 		counts: map[string]int{}, offered: map[string][]amount{}, rates: []taxRate{{permille: 210}},
 		contacts: map[string]*person{}, owners: map[string]*person{}, customers: map[uint64]*person{}, requests: map[string]*request{},
 		names: map[string]*name{}, documents: map[string]document{}, sold: map[string][]item{}, lostInvoices: map[string]*lostInvoice{},
+		excuses: map[excuse]int{}, terms: map[term]time.Time{},
 	}
 	s.prices = map[string]amount{"create": s.currency.worth(2420), "renew": s.currency.worth(1210), "restore": s.currency.worth(6050)}
 	s.node = startNode(t, program, s.policy(false))
+	t.Cleanup(func() { s.keepEvidence(seed) })
 	s.bank.main = account{name: "main", iban: "NL91ABNA0417164300", balance: s.currency.worth(500000), importedUntil: s.today().Add(-2 * day)}
 	s.bank.old = account{name: "old", iban: "NL20INGB0001234567", balance: s.currency.worth(30000), importedUntil: s.today().Add(-2 * day)}
 	s.applySettings()
@@ -133,10 +147,26 @@ func newStory(t *testing.T, program string, seed uint64) *story {
 	}
 	s.people[agencyClients].ways = []string{"mistyped", "old account"}
 	s.people[agencyClients+1].ways = []string{"one reference"}
+	s.people[agencyClients+2].ways = []string{"all with one reference"}
+	s.people[agencyClients+2].givesUpPercent = 30
 	s.importHolders()
 	s.importStatement(&s.bank.main)
 	s.importStatement(&s.bank.old)
 	return s
+}
+
+// keepEvidence saves the story and the node's directory if the test has failed. A seed need not repeat its run,
+// because the node draws references at random, and those order the requests of one instant.
+func (s *story) keepEvidence(seed uint64) {
+	if !s.t.Failed() {
+		return
+	}
+	dir, err := os.MkdirTemp("", fmt.Sprintf("cadastre-customers-%d-", seed))
+	s.require(err)
+	s.require(os.WriteFile(filepath.Join(dir, "story.txt"), []byte(strings.Join(s.history, "")), 0o600))
+	s.t.Logf("the story and the data are kept in %s; to look at the registry, run: cadastre dev --dir %s", dir, filepath.Join(dir, "registry"))
+	s.Stop()
+	s.require(os.Rename(s.Dir, filepath.Join(dir, "registry")))
 }
 
 func referenceIn(text string) string {
