@@ -9,6 +9,8 @@ const (
 	LevelFeeOnlyIfAsked uint32 = 11
 	// LevelSurplusWaits leaves it to staff which of a customer's other requests the surplus of a payment is for.
 	LevelSurplusWaits uint32 = 11
+	// LevelLapsesTogether settles an account once for all its names that are deleted within an hour.
+	LevelLapsesTogether uint32 = 11
 	// LevelFeeWaiver lets staff waive the fee of a restore alone.
 	LevelFeeWaiver uint32 = 11
 )

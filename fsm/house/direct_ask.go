@@ -62,7 +62,11 @@ func offer(ctx *core.Context, d *registry.Domain, items []registry.PaymentItem) 
 	ctx.Tx().PutPaymentRequest(p)
 	isRestore := items[0].Operation == registry.OperationRestore
 	if isRestore && ctx.Tx().MoneyOf(p).Credit.IsPositive() && ctx.Has(registry.LevelPaidIsBought) {
-		checkSoon(ctx, p) // the credit may be timely, or the restore may have no fee
+		if p.AskedMinor == 0 { // the restore has no fee
+			checkSoon(ctx, p)
+		} else { // the credit may be timely
+			checkWithOthers(ctx, p)
+		}
 	}
 	tellToPay(ctx, p, today(ctx, "reminder"))
 	return p
@@ -116,7 +120,7 @@ func onDomainChanged(ctx *core.Context, old, next *registry.Domain, on core.Occa
 		if isRestored && on != core.OnPaidRestore {
 			withdrawRestores(ctx, next)
 		}
-		recheckRequests(ctx, old)
+		recheckRequests(ctx, old, next)
 	}
 	isAtHouse := hasHouse && next != nil && next.Sponsor == house.ID
 	if isAtHouse && ctx.Tx().HasContact(next.Registrant) && lacksRequest(ctx, next) {
@@ -131,14 +135,21 @@ func onDomainChanged(ctx *core.Context, old, next *registry.Domain, on core.Occa
 }
 
 // recheckRequests has the next tick look at the requests that a change of a name may affect: the requests whose
-// order the rules had refused, and the requests that can no longer sell the name.
-func recheckRequests(ctx *core.Context, d *registry.Domain) {
+// order the rules had refused, and the requests that can no longer sell the name. A deleted name that nobody
+// has asked for changes no sale, so its requests can wait a little. next may be nil.
+func recheckRequests(ctx *core.Context, d, next *registry.Domain) {
+	isDeleted := next != nil && next.Phase != registry.PhaseNone
 	for _, p := range ctx.Tx().PaymentRequests(store.RequestsFor(d.ROID), maxPastRequests) {
 		item := itemFor(p, d.Name)
 		wasRefused := item.Refusal != 0
 		isCheckedLater := p.CheckAt.After(ctx.Now())
-		if wasRefused || (isCheckedLater && !isForSale(ctx.Read(), p, item)) {
-			item.Refusal = 0
+		if !wasRefused && (!isCheckedLater || isForSale(ctx.Read(), p, item)) {
+			continue
+		}
+		item.Refusal = 0
+		if isDeleted && item.Want == registry.WantUnknown && ctx.Has(registry.LevelLapsesTogether) {
+			checkWithOthers(ctx, p)
+		} else {
 			checkSoon(ctx, p)
 		}
 	}

@@ -54,7 +54,10 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 		return nil
 	}
 	tomorrow := ctx.Now().Add(core.Day)
-	s := spendingOf(tx, open...)
+	s := spend(tx, open)
+	if s.affordable(d.Name) != nil || !ctx.Has(registry.LevelLapsesTogether) { // other requests can only take money away
+		s = spendingFor(tx, open...)
+	}
 	ctx.AddWork(len(s.lines) / reminderWork)
 	if isFinal(tx, d) && awaitsRepricing(tx, s) {
 		return func() {

@@ -18,6 +18,8 @@ const (
 	tickSalesLimit = 50
 	// saleRetryInterval is how often the sale of a paid item is tried again while a freeze or a transfer holds it up.
 	saleRetryInterval = 10 * time.Minute
+	// lapseCheckDelay is how long the mail about a lower amount may take after a name is deleted.
+	lapseCheckDelay = time.Hour
 	// requestCheckInterval is how often an unpaid request is cleared of what can no longer be bought.
 	requestCheckInterval = 30 * core.Day
 )
@@ -71,6 +73,13 @@ func runSales(ctx *core.Context) (endsTick bool) {
 func checkSoon(ctx *core.Context, p *registry.PaymentRequest) {
 	p.CheckAt = ctx.Now()
 	ctx.StopClock()
+	ctx.Tx().PutPaymentRequest(p)
+}
+
+// checkWithOthers writes a request, and has its account settled within lapseCheckDelay. Settling reads all requests
+// of the account, so it is done once for names that lapse together.
+func checkWithOthers(ctx *core.Context, p *registry.PaymentRequest) {
+	p.CheckAt = core.Earlier(p.CheckAt, ctx.Now().Add(lapseCheckDelay))
 	ctx.Tx().PutPaymentRequest(p)
 }
 

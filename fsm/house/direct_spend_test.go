@@ -104,6 +104,7 @@ func TestTimelyCreditRestoresANameThatChangesHands(t *testing.T) {
 	s.paidOn(inTime, 1500+1500, s.asks("other"))
 	s.goTo("2027-02-25")
 	logtest.Check(t, s.staff("domain_server_set", `"name": "one.example", "registrant": "rich"`))
+	s.goTo("2027-02-26")
 	s.wantName("one", "2028")
 }
 
