@@ -261,6 +261,9 @@ func (s *story) auditWish(p *person, w *wish, i item, open []*request) (isOver b
 	isBooked := w.isBooked()
 	isDeleted := n != nil && n.isDeleted
 	hasMoneyBack := !p.lostMoneyOn.Before(w.readOn)
+	if isDeleted && isBooked && n.lock != nil && isHeldAsPaid(s.heldNames(), i.Name) {
+		return false // it needs no excuse: auditReturn requires it back when the lock is lifted
+	}
 	if isDeleted && isBooked && restoreWithoutFee(open, i) != nil && p.hasLostMoneySince(w.readOn) {
 		s.excuse(askedToReplace, p, w, i)
 		return false
@@ -287,9 +290,6 @@ func (s *story) auditWish(p *person, w *wish, i item, open []*request) (isOver b
 	if isEarly && !isOpen && w.usesCredit && p.hadStrangersMoneyOn(w.readOn) {
 		s.excuse(orderLapsed, p, w, i)
 		return true
-	}
-	if isDeleted && n.lock != nil && isHeldAsPaid(s.heldNames(), i.Name) {
-		return false
 	}
 	if isDeleted && i.Operation == "restore" && (w.usesCredit || hasMoneyBack) {
 		s.excuse(restoreLacksCredit, p, w, i)

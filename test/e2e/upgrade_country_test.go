@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/test/await"
 	"cadastre/test/clitest"
@@ -109,13 +111,12 @@ func openCountry(t *testing.T, dir, form string, m *upgradeManifest) {
 	}
 	answers.compare(t, n, m, beforeStart)
 	must := serveKept(t, n)
-	hasPaidName := m.Level == registry.LevelPaidNameReturns-1
-	atLevel10 := answers
-	if hasPaidName {
-		atLevel10.all = slices.DeleteFunc(slices.Clone(answers.all), isChangedByRestore)
-	}
+	raised := answers
+	raised.all = slices.DeleteFunc(slices.Clone(answers.all), func(kept keptAnswer) bool {
+		return slices.Contains(changedByRaise(m.Level), kept.Question)
+	})
 	if n.backup != "" { // a new cluster has the newest level
-		answers = atLevel10
+		answers = raised
 	}
 	answers.compare(t, n, m, beforeRaise)
 	must("check")
@@ -123,32 +124,118 @@ func openCountry(t *testing.T, dir, form string, m *upgradeManifest) {
 		must("cluster", "remove", "n9", "--reason", "a silent member keeps the level down")
 	}
 	must("cluster", "raise-level")
-	atLevel10.compare(t, n, m, afterRaise)
-	if hasPaidName { // 0.6.0 had left it deleted, although its holder has paid for both her names
-		await.True(t, time.Minute, "the paid name returns", func() bool {
-			shown := must("domain", "show", "pair-2.xx", "--json")
-			return strings.Contains(shown, "2028-02-01") && !strings.Contains(shown, "redemption")
-		})
+	raised.compare(t, n, m, afterRaise)
+	switch m.Level {
+	case registry.LevelPaidNameReturns - 1:
+		askForUnquotedRestore(t, must)
+	case registry.LevelPaidNameReturns:
+		requireNoChosenName(t, must)
+		requireDeclaredRules(t, must, n.backup != "")
 	}
 
 	// The holder had paid in time, so her name returns with its year, for no more than she has paid.
 	must("billing", "assign", "1", "mistyped.xx", "--reason", "she has mistyped her reference")
-	await.True(t, time.Minute, "the deleted name returns", func() bool {
-		shown := must("domain", "show", "mistyped.xx", "--json")
-		return strings.Contains(shown, "2028-02-01") && !strings.Contains(shown, "redemption")
-	})
+	awaitReturn(t, must, "mistyped.xx")
 	if m.Level >= registry.LevelRedemptionAwaitsBooks { // the data of earlier releases has no savings.csv
 		closeGapOfSavings(t, must)
 	}
 	must("check")
 }
 
-// isChangedByRestore reports whether an answer shows pair-2.xx, or its sale and invoice.
-func isChangedByRestore(kept keptAnswer) bool {
-	return slices.Contains([]string{
-		"GET /v1/domains/pair-2.xx", "billing requests --contact pair --json", "billing status --json => -summary -warnings",
-		"registrar ledger house --json", "registrar show house --json => -checklist",
-	}, kept.Question)
+// changedByRaise returns the questions that the country of a level answers differently once the level is raised.
+func changedByRaise(level uint32) []string {
+	switch level {
+	case registry.LevelPaidNameReturns - 1:
+		return []string{"billing requests --contact pair --json"}
+	case registry.LevelPaidNameReturns:
+		return []string{
+			"billing requests --contact saver --json",
+			// These show late-1.xx, or its sale and invoice.
+			"GET /v1/domains/late-1.xx", "billing requests --contact late --json", "billing status --json => -summary -warnings",
+			"registrar ledger house --json", "registrar show house --json => -checklist",
+		}
+	default:
+		return nil
+	}
+}
+
+// awaitReturn waits until a name that expired on 1 February 2027 is back with one more year.
+func awaitReturn(t *testing.T, must func(...string) string, name string) {
+	await.True(t, time.Minute, name+" returns", func() bool {
+		shown := must("domain", "show", name, "--json")
+		return strings.Contains(shown, "2028-02-01") && !strings.Contains(shown, "redemption")
+	})
+}
+
+// wantRestores compares the state and the amount due of a contact's requests to restore names, and the contact's balance.
+func wantRestores(t *testing.T, must func(...string) string, contact, balance string, want ...string) {
+	t.Helper()
+	var requests []invoice.PaymentRequest
+	noError(t, json.NewDecoder(strings.NewReader(must("billing", "requests", "--contact", contact, "--json"))).Decode(&requests))
+	var have []string
+	hasBalance := "0.00"
+	for _, r := range requests {
+		if r.Items[0].Operation == string(registry.OperationRestore) {
+			have = append(have, r.Items[0].Name+" "+r.State+" "+r.Due)
+		}
+		if r.Balance != "0.00" {
+			hasBalance = r.Balance
+		}
+	}
+	slices.Sort(have)
+	if !slices.Equal(have, want) || hasBalance != balance {
+		t.Errorf("%s has %q and a balance of %s, want %q and %s", contact, have, hasBalance, want, balance)
+	}
+}
+
+// askForUnquotedRestore has staff ask for pair-2.xx. Its holder had paid 0.6.0 for two restores with the reference
+// of the other, so the raise must leave the money as credit.
+func askForUnquotedRestore(t *testing.T, must func(...string) string) {
+	wantRestores(t, must, "pair", "84.70", "pair-1.xx done 0.00", "pair-2.xx unpaid 84.70")
+	must("billing", "request", "pair-2.xx")
+	awaitReturn(t, must, "pair-2.xx")
+	wantRestores(t, must, "pair", "0.00", "pair-1.xx done 0.00", "pair-2.xx done 0.00")
+}
+
+// requireNoChosenName checks what the raise does to the deleted names of 0.7.0. A restore costs 84.70.
+func requireNoChosenName(t *testing.T, must func(...string) string) {
+	// The payment of 96.80 has quoted all four names, and the request for the first read "paid".
+	awaitReturn(t, must, "late-1.xx")
+	wantRestores(t, must, "late", "12.10",
+		"late-1.xx done 0.00", "late-2.xx unpaid 72.60", "late-3.xx unpaid 84.70", "late-4.xx unpaid 84.70")
+
+	// Nobody has asked for given-up.xx, so no credit counts for it, even if that would pay all.
+	wantRestores(t, must, "saver", "30.00", "given-up.xx unpaid 84.70")
+	must("billing", "pay", "RF857064004691804905", "--amount", "60.00", "--reference", "CASH-6") // the finished request for wanted.xx
+	must("clock", "advance", "1s")
+	wantRestores(t, must, "saver", "90.00", "given-up.xx unpaid 84.70")
+}
+
+// requireDeclaredRules checks that the Dutch seller's first invoice still declares Peppol, and that the invoice for
+// late-1.xx does not. A restored registry issues none before billing is resumed.
+func requireDeclaredRules(t *testing.T, must func(...string) string, isRestored bool) {
+	dir := t.TempDir()
+	must("billing", "invoices", "--out", dir)
+	files, err := filepath.Glob(filepath.Join(dir, "*.xml"))
+	noError(t, err)
+	var alone []string
+	for _, file := range files {
+		content, err := os.ReadFile(file)
+		noError(t, err)
+		isNew := strings.Contains(string(content), "late-1.xx")
+		if declares := strings.Contains(string(content), "peppol"); declares == isNew {
+			t.Errorf("%s declares Peppol: %t", filepath.Base(file), declares)
+		}
+		if isNew {
+			alone = append(alone, file)
+		}
+	}
+	if len(files) == len(alone) || (len(alone) == 0 && !isRestored) {
+		t.Errorf("the invoices are %q, of which %q are new", files, alone)
+	}
+	if status := must("billing", "status"); !strings.Contains(status, "a registration number with its scheme") {
+		t.Errorf("the status does not say what Peppol needs:\n%s", status)
+	}
 }
 
 // closeGapOfSavings moves the statement that the release has stored with the first account.
