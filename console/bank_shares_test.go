@@ -43,6 +43,41 @@ func TestStoryPaymentForSeveralCustomers(t *testing.T) {
 	s.run(t, "check")
 }
 
+// TestStorySurplusWaitsForAChoice has a baker pay two of three requests with one reference, and ask for the third
+// name after its deletion.
+func TestStorySurplusWaitsForAChoice(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, 1, "--clock", "2027-03-10T10:00:00Z")
+	s.run(t, "registrar", "create", "house", "--house", "--tld", "example")
+	s.billCustomers(t)
+	s.run(t, "house", "create", "contact", "baker", "--name", "Bea Brot", "--city", "Bern", "--cc", "CH", "--email", "baker@mail.test")
+	references := map[string]string{}
+	for _, id := range []string{"bread", "cake", "pie"} {
+		s.run(t, "house", "create", "domain", id+".example", "--registrant", "baker")
+		references[id] = regexp.MustCompile(`RF\d{18}`).FindString(s.run(t, "billing", "request", id+".example"))
+	}
+	table := "date,amount,currency,text\n2027-03-10,25.00,EUR," + references["bread"] + "\n"
+	s.run(t, "billing", "import", fileWith(t, "bank.csv", table), "--opening", "0", "--closing", "25.00")
+	s.run(t, "clock", "advance", "1s")
+	wantMatch(t, s.run(t, "billing", "requests", references["bread"]), `bread.example +12.10 +1y, done`)
+	listed := s.run(t, "billing", "payments")
+	wantMatch(t, listed, references["pie"]+`=12.10 +pays 12.10 for pie.example`)
+	wantMatch(t, listed, references["bread"]+`=12.90 +keeps that amount as credit`)
+
+	form := s.as(t, "finance").get("/billing/payments").has("a surplus of 12.90").follow("Choose names or credit")
+	form.has("12.10 for cake.example", "12.10 for pie.example")
+	form.submit(showChanges, "requests", references["cake"], "requests", references["pie"]).has("11.30 EUR more than the surplus")
+	form.submit(showChanges, "requests", references["pie"]).has("credit", "Gets 0.80 EUR").submit("Book 2 shares", "reason", "she has called")
+	s.run(t, "clock", "advance", "1s")
+	wantMatch(t, s.run(t, "billing", "requests", references["pie"]), `pie.example +12.10 +1y, done`)
+
+	s.run(t, "clock", "set", "2028-05-05T10:00:00Z")
+	s.as(t, "finance").get("/billing/requests").follow("Waive the fee").submit("Waive 60.50 EUR", "reason", "she was in hospital").
+		has("The fee is waived").lacks("Waive the fee")
+	wantMatch(t, s.run(t, "billing", "requests"), `11.30`) // the year, less the credit
+	s.run(t, "check")
+}
+
 // TestStoryClerkAssignsWrongly has a florist drop a digit, and a clerk give her payment to the baker.
 func TestStoryClerkAssignsWrongly(t *testing.T) {
 	t.Parallel()

@@ -141,7 +141,7 @@ func unlinked(t *testing.T, s *site) []string {
 		"/billing/divide", "/billing/unassign", "/billing/requests/waive", "/billing/requests/release", "/billing/without-holder",
 		"/contacts/holder-a/withdraw-verification", "/billing/incomplete", "/billing/assign", "/billing/dismiss", "/billing/resume", "/api-tokens/resume",
 		"/restore", "/periods", "/periods/resume", "/secrets/end?id=transfer-code:meadow.example",
-		"/billing/requests/pay", "/billing/requests/repay", "/billing/customer?contact=holder-a", "/billing/customer/join",
+		"/billing/surplus", "/billing/requests/pay", "/billing/requests/repay", "/billing/customer?contact=holder-a", "/billing/customer/join",
 		"/abuse/dismiss", "/portal-requests/dismiss", "/plans/1/stop", "/surges/registrar-a/dismiss",
 		"/hosts/ns1.hoster.invalid/status?add=serverUpdateProhibited", "/contacts/holder-a/status?add=serverUpdateProhibited", "/orgs/reseller-a/status?add=serverUpdateProhibited",
 	}

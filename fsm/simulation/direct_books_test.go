@@ -41,8 +41,15 @@ func (g *dice) customerDecision() proto.Message {
 }
 
 func (g *dice) billingWaive() proto.Message {
-	var p *registry.PaymentRequest
-	g.w.view(func(tx *store.ReadTx) { p = pick(g, tx.PaymentRequests(store.RequestsWithMoney, 50)...) })
+	var p, restore *registry.PaymentRequest
+	g.w.view(func(tx *store.ReadTx) {
+		p = pick(g, tx.PaymentRequests(store.RequestsWithMoney, 50)...)
+		hasFee := func(p *registry.PaymentRequest) bool { return p.Items[0].FeeMinor > 0 }
+		restore = pick(g, tx.PaymentRequestsIf(store.OpenRequests, 50, hasFee)...)
+	})
+	if restore != nil && g.level >= registry.LevelFeeWaiver && g.oneIn(2) {
+		return &fsmpb.BillingWaive{PaymentRequest: restore.Reference, AmountMinor: restore.Items[0].FeeMinor}
+	}
 	if p == nil {
 		return nil
 	}
