@@ -115,9 +115,24 @@ func continueAccountChecks(ctx *core.Context) (endsTick bool) {
 	core.Walk(ctx, store.TaskAccountChecks, store.Task{Cursor: cursor}, most, withMoney, func(p *registry.PaymentRequest) bool {
 		if ctx.Tx().MoneyOf(p).Credit.IsPositive() {
 			checkSoon(ctx, p)
+			holdRefusedRenewals(ctx, p)
 		}
 		return true
 	})
 	ctx.EndStep()
 	return true
+}
+
+// holdRefusedRenewals lists the renewals of a request's account as held that were refused at an earlier level.
+func holdRefusedRenewals(ctx *core.Context, shown *registry.PaymentRequest) {
+	for _, p := range requestsOfAccount(ctx.Read(), shown) {
+		for n := range p.Items {
+			item := &p.Items[n]
+			isRefusedRenewal := item.State == registry.ItemOpen && item.Operation == registry.OperationRenew && item.Refusal != 0
+			if isRefusedRenewal && item.RefusedAt.IsZero() {
+				item.RefusedAt = ctx.Now()
+				ctx.Tx().PutPaymentRequest(p)
+			}
+		}
+	}
 }

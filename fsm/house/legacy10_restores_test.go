@@ -124,3 +124,15 @@ func TestFeeThatWasAskedAtLevel10StillRestores(t *testing.T) {
 	s.pays(6050, s.requestFor("one"))
 	s.wantName("one", "2028")
 }
+
+func TestRaisingTheLevelHoldsARefusedRenewal(t *testing.T) {
+	s := newShopAt(t, registry.LevelPaidNameReturns, "one")
+	order := s.asks("one")
+	logtest.Check(t, s.staff("domain_server_update", `"name": "one.example", "add_statuses": ["serverRenewProhibited"]`))
+	s.pays(1210, order)
+	s.wantHeld("")
+	s.raisesLevel()
+	if r := s.describe(order); r.State != "paid" || len(r.Held) != 1 {
+		t.Errorf("the request is %s, and holds %v", r.State, r.Held)
+	}
+}

@@ -53,7 +53,7 @@ func (s *PaymentShare) ChoiceText() string {
 }
 
 func (p *BankPayment) outcomeOfSurplus() string {
-	text := "waits: a surplus of " + p.Unbooked().Format(p.Currency) + " after " + p.Request
+	text := "waits: a surplus of " + p.Unbooked().Format(p.Currency) + " beyond " + p.Request
 	var choices []string
 	for _, share := range p.Choices[:min(len(p.Choices), maxChoicesInText)] {
 		choices = append(choices, share.ChoiceText())

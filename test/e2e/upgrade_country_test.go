@@ -132,6 +132,9 @@ func openCountry(t *testing.T, dir, form string, m *upgradeManifest) {
 		requireNoChosenName(t, must)
 		requireDeclaredRules(t, must, n.backup != "")
 	}
+	if m.Level >= registry.LevelRedemptionAwaitsBooks { // the part payment was for the renewal, and asks for no restore
+		wantRestores(t, must, "partial", "5.00", "partial.xx unpaid 84.70")
+	}
 
 	// The holder had paid in time, so her name returns with its year, for no more than she has paid.
 	must("billing", "assign", "1", "mistyped.xx", "--reason", "she has mistyped her reference")
@@ -144,12 +147,13 @@ func openCountry(t *testing.T, dir, form string, m *upgradeManifest) {
 
 // changedByRaise returns the questions that the country of a level answers differently once the level is raised.
 func changedByRaise(level uint32) []string {
+	const partial = "billing requests --contact partial --json"
 	switch level {
 	case registry.LevelPaidNameReturns - 1:
-		return []string{"billing requests --contact pair --json"}
+		return []string{"billing requests --contact pair --json", partial}
 	case registry.LevelPaidNameReturns:
 		return []string{
-			"billing requests --contact saver --json",
+			"billing requests --contact saver --json", partial,
 			// These show late-1.xx, or its sale and invoice.
 			"GET /v1/domains/late-1.xx", "billing requests --contact late --json", "billing status --json => -summary -warnings",
 			"registrar ledger house --json", "registrar show house --json => -checklist",
@@ -207,12 +211,14 @@ func requireNoChosenName(t *testing.T, must func(...string) string) {
 	// Nobody has asked for given-up.xx, so no credit counts for it, even if that would pay all.
 	wantRestores(t, must, "saver", "30.00", "given-up.xx unpaid 84.70")
 	must("billing", "pay", "RF857064004691804905", "--amount", "60.00", "--reference", "CASH-6") // the finished request for wanted.xx
-	must("clock", "advance", "1s")
 	wantRestores(t, must, "saver", "90.00", "given-up.xx unpaid 84.70")
+	must("billing", "request", "given-up.xx")
+	awaitReturn(t, must, "given-up.xx")
+	wantRestores(t, must, "saver", "5.30", "given-up.xx done 0.00")
 }
 
-// requireDeclaredRules checks that the Dutch seller's first invoice still declares Peppol, and that the invoice for
-// late-1.xx does not. A restored registry issues none before billing is resumed.
+// requireDeclaredRules checks that the Dutch seller's old invoices still declare Peppol, and that those
+// since the raise do not. A restored registry issues none before billing is resumed.
 func requireDeclaredRules(t *testing.T, must func(...string) string, isRestored bool) {
 	dir := t.TempDir()
 	must("billing", "invoices", "--out", dir)
@@ -222,7 +228,7 @@ func requireDeclaredRules(t *testing.T, must func(...string) string, isRestored 
 	for _, file := range files {
 		content, err := os.ReadFile(file)
 		noError(t, err)
-		isNew := strings.Contains(string(content), "late-1.xx")
+		isNew := strings.Contains(string(content), "late-1.xx") || strings.Contains(string(content), "given-up.xx")
 		if declares := strings.Contains(string(content), "peppol"); declares == isNew {
 			t.Errorf("%s declares Peppol: %t", filepath.Base(file), declares)
 		}
