@@ -108,8 +108,7 @@ func settle(ctx *core.Context, reference string) (hasSold bool) {
 	return hasSold
 }
 
-// spendWithDates is like spend, but first applies two rules about dates and writes the requests that they change.
-// Timely money lowers the price of a restore, and a request with an expired name counts as paid if credit covers it.
+// spendWithDates is like spend, but first lets timely money lower the prices of restores, and writes those requests.
 func spendWithDates(ctx *core.Context, requests []*registry.PaymentRequest) *spending {
 	tx := ctx.Read()
 	s := spend(tx, requests)
@@ -119,31 +118,10 @@ func spendWithDates(ctx *core.Context, requests []*registry.PaymentRequest) *spe
 		}
 		s = spend(tx, requests)
 	}
-	hasMarked := false
-	for _, p := range requests {
-		if s.coversExpired(tx, p) {
-			for _, l := range s.of[p.Reference] {
-				l.Want = registry.WantPaid
-			}
-			ctx.Tx().PutPaymentRequest(p)
-			hasMarked = true
-		}
-	}
-	if hasMarked {
+	if s.markExpired(ctx, requests) {
 		return spend(tx, requests)
 	}
 	return s
-}
-
-// coversExpired reports whether credit covers a whole request that has an expired name which is not bought yet.
-func (s *spending) coversExpired(tx *store.ReadTx, p *registry.PaymentRequest) bool {
-	if tx.FeatureLevel() < registry.LevelCreditAtExpiry {
-		return false
-	}
-	hasExpired := func(l *line) bool {
-		return l.Operation == registry.OperationRenew && !l.ExpiresAt.After(tx.Now()) && !l.isBought && l.Refusal == 0
-	}
-	return slices.ContainsFunc(s.of[p.Reference], hasExpired) && s.standing(tx, p).IsCovered()
 }
 
 // spendAtExpiry has the next tick renew an expired name if the holder's credit covers its request. The name may be nil.
@@ -156,8 +134,11 @@ func spendAtExpiry(ctx *core.Context, d *registry.Domain) {
 	if p == nil || !tx.MoneyOf(p).Credit.IsPositive() {
 		return
 	}
-	isCoveredAlone := spend(tx, []*registry.PaymentRequest{p}).standing(tx, p).IsCovered() // which spares reading the others
-	if isCoveredAlone && spendingFor(tx, p).coversExpired(tx, p) {
+	if !spend(tx, []*registry.PaymentRequest{p}).standing(tx, p).IsCovered() { // other requests can only take money away
+		return
+	}
+	s := spendingFor(tx, p)
+	if (s.buysAnyOf(p) && ctx.Has(registry.LevelPaidIsBought)) || s.coversExpired(tx, p) {
 		checkSoon(ctx, p)
 	}
 }
@@ -238,12 +219,11 @@ func sell(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentI
 	ctx.Tx().SetCause(cause)
 	if err != nil {
 		item.Refusal = registry.Code(core.Refusal(err).GetCode())
-		if item.Operation == registry.OperationRestore && ctx.Has(registry.LevelPaidNameReturns) {
+		isRestore := item.Operation == registry.OperationRestore && ctx.Has(registry.LevelPaidNameReturns)
+		isRenewal := item.Operation == registry.OperationRenew && ctx.Has(registry.LevelPaidIsBought)
+		if isRestore || isRenewal {
 			item.RefusedAt = cmp.Or(item.RefusedAt, ctx.Now())
 			item.Want = registry.WantPaid // the item keeps its money, even if that was spare credit
-		}
-		if item.Operation == registry.OperationRenew && ctx.Has(registry.LevelPaidIsBought) {
-			item.RefusedAt = cmp.Or(item.RefusedAt, ctx.Now())
 		}
 		return false
 	}

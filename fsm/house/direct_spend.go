@@ -2,6 +2,7 @@ package house
 
 import (
 	"slices"
+	"time"
 
 	"cadastre/registry"
 	"cadastre/registry/money"
@@ -97,7 +98,7 @@ func spend(tx *store.ReadTx, requests []*registry.PaymentRequest) *spending {
 	s.buyRestores(tx, isTaken)
 	s.shareOut(s.spare, isTaken, func(l *line) bool { return !l.isWanted(registry.WantQuoted) && !l.takesNoCredit })
 	if tx.FeatureLevel() >= registry.LevelPaidIsBought {
-		s.buyCovered(requests, isTaken)
+		s.buyCovered(requests, isTaken, tx.Now())
 	}
 	return s
 }
@@ -145,10 +146,12 @@ func (s *spending) buyOrdered(requests []*registry.PaymentRequest, isTaken map[r
 }
 
 // buyCovered buys the requests whose lines all have their full share, and which therefore read as paid. A standing
-// request for renewals waits for the expiry of its names instead.
-func (s *spending) buyCovered(requests []*registry.PaymentRequest, isTaken map[registry.DomainName]bool) {
+// request for renewals waits until one of its names has expired.
+func (s *spending) buyCovered(requests []*registry.PaymentRequest, isTaken map[registry.DomainName]bool, now time.Time) {
 	lacksMoney := func(l *line) bool { return l.share.Less(l.price()) }
-	cannotWait := func(l *line) bool { return l.Operation != registry.OperationRenew || !l.request.EndsAt.IsZero() }
+	cannotWait := func(l *line) bool {
+		return l.Operation != registry.OperationRenew || !l.request.EndsAt.IsZero() || !l.ExpiresAt.After(now)
+	}
 	for _, p := range requests {
 		lines := s.of[p.Reference]
 		if slices.ContainsFunc(lines, lacksMoney) || !slices.ContainsFunc(lines, cannotWait) {

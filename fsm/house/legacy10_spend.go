@@ -1,6 +1,7 @@
 package house
 
 import (
+	"slices"
 	"time"
 
 	"cadastre/fsm/core"
@@ -84,6 +85,32 @@ func restoreIfPaid(ctx *core.Context, d *registry.Domain) {
 		stored, _ := tx.PaymentRequest(p.Reference) // repriceTimely has changed p
 		checkSoon(ctx, stored)
 	}
+}
+
+// coversExpired reports whether credit covers a whole request that has an expired name which is not bought yet.
+// From registry.LevelPaidIsBought on, spend buys such a request itself.
+func (s *spending) coversExpired(tx *store.ReadTx, p *registry.PaymentRequest) bool {
+	if tx.FeatureLevel() < registry.LevelCreditAtExpiry || tx.FeatureLevel() >= registry.LevelPaidIsBought {
+		return false
+	}
+	hasExpired := func(l *line) bool {
+		return l.Operation == registry.OperationRenew && !l.ExpiresAt.After(tx.Now()) && !l.isBought && l.Refusal == 0
+	}
+	return slices.ContainsFunc(s.of[p.Reference], hasExpired) && s.standing(tx, p).IsCovered()
+}
+
+// markExpired lets each request count as paid for which coversExpired holds, and reports whether there was any.
+func (s *spending) markExpired(ctx *core.Context, requests []*registry.PaymentRequest) (hasMarked bool) {
+	for _, p := range requests {
+		if s.coversExpired(ctx.Read(), p) {
+			for _, l := range s.of[p.Reference] {
+				l.Want = registry.WantPaid
+			}
+			ctx.Tx().PutPaymentRequest(p)
+			hasMarked = true
+		}
+	}
+	return hasMarked
 }
 
 // awaitsRepricing reports whether a timely payment was booked before registry.LevelBankDay, and has not lowered the
