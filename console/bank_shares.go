@@ -59,10 +59,14 @@ func placeSurplus(req *request) (*change, error) {
 		}
 		requests := field{
 			Name: "requests", Label: "The surplus of " + formatMoney(p.Unbooked(), p.Currency) + " pays", Kind: fieldTicks,
-			Hint: "Ask the customer if you are unsure. What you leave becomes credit, which renews their names as these expire.",
+			Hint: "Ask the customer if you are unsure. What you leave becomes credit, which goes to their oldest request.",
 		}
 		for _, share := range p.Choices {
-			requests.Options = append(requests.Options, option{share.To, share.ChoiceText()})
+			if p.Covers(&share) {
+				requests.Options = append(requests.Options, option{share.To, share.ChoiceText()})
+			} else {
+				requests.Hint += " It is too little for " + share.ChoiceText() + "."
+			}
 		}
 		c.Fields = append(c.Fields, requests, differsFromField())
 		c.Plan = func() (*plan, error) {

@@ -1,9 +1,15 @@
 package console_test
 
 import (
+	"os"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"cadastre/test/await"
 )
 
 // TestStoryPaymentForSeveralCustomers has an agency pay for two of three clients, less a bank's fee.
@@ -63,6 +69,14 @@ func TestStorySurplusWaitsForAChoice(t *testing.T) {
 	listed := s.run(t, "billing", "payments")
 	wantMatch(t, listed, references["pie"]+`=12.10 +pays 12.10 for pie.example`)
 	wantMatch(t, listed, references["bread"]+`=12.90 +keeps that amount as credit`)
+
+	await.True(t, time.Minute, "the customer is asked", func() bool {
+		files, _ := filepath.Glob(filepath.Join(s.Dir, "mail", "[^.]*.eml"))
+		return slices.ContainsFunc(files, func(file string) bool {
+			content, _ := os.ReadFile(file)
+			return strings.Contains(string(content), "12.90") && strings.Contains(string(content), "Please tell us which")
+		})
+	})
 
 	form := s.as(t, "finance").get("/billing/payments").has("a surplus of 12.90").follow("Choose names or credit")
 	form.has("12.10 for cake.example", "12.10 for pie.example")

@@ -38,7 +38,7 @@ func (req *request) planWaiver() (*plan, error) {
 			return invalid("what", "This request has no restore fee")
 		case isFee:
 			amount = r.RestoreFee()
-			p.Done = "The fee is waived. The name returns once its year is paid."
+			p.Done = "The fee is waived. The name returns once a payment or any credit covers its year."
 		case !r.IsPartlyPaid():
 			return invalid("request", "Only a request that is paid in part has a shortfall")
 		}

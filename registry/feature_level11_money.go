@@ -7,6 +7,8 @@ const (
 	LevelPaidIsBought uint32 = 11
 	// LevelFeeOnlyIfAsked counts no credit towards a restore with a fee that nobody has asked for.
 	LevelFeeOnlyIfAsked uint32 = 11
+	// LevelLeftNameNotQuoted lets no payment quote a name that had left a request which still has other names.
+	LevelLeftNameNotQuoted uint32 = 11
 	// LevelSurplusWaits leaves it to staff which of a customer's other requests the surplus of a payment is for.
 	LevelSurplusWaits uint32 = 11
 	// LevelLapsesTogether settles an account once for all its names that are deleted within an hour.

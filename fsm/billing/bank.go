@@ -484,6 +484,9 @@ func billingImport(ctx *core.Context, customers Customers, c *fsmpb.BillingImpor
 				return nil, err
 			}
 		}
+		if p.Doubt == store.DoubtSurplus {
+			customers.TellOfSurplus(ctx, &p)
+		}
 		last++
 		p.Number = last
 		ctx.Tx().PutBankPayment(p)
@@ -523,8 +526,6 @@ func bookPlanned(ctx *core.Context, customers Customers, p *store.BankPayment) e
 		to := part{payer: share.PaidFor, amount: share.Amount}
 		if share.PaidFor == p.PaidFor() {
 			to.quoted.References = p.Quoted
-		} else {
-			to.quoted.IsSurplus = p.Request != ""
 		}
 		if err := bookShare(ctx, customers, p, to); err != nil {
 			return err

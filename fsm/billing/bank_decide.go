@@ -96,6 +96,9 @@ func assign(ctx *core.Context, customers Customers, p *store.BankPayment, c *fsm
 	if err := requireOnlyCustomer(ctx.Read(), p, to.payer); err != nil {
 		return err
 	}
+	if err := requireSurplusBooked(ctx.Read(), p, to); err != nil {
+		return err
+	}
 	to.amount = p.Rest()
 	if err := requireNoTwin(ctx, p, c.GetDiffersFromRow(), to); err != nil {
 		return err

@@ -1,8 +1,10 @@
 package billing
 
 import (
+	"fmt"
 	"slices"
 
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/money"
@@ -67,4 +69,36 @@ func (im *bankImport) divideSurplus(p *store.BankPayment) store.BankDoubt {
 	}
 	p.Shares = append(p.Shares, shares...)
 	return ""
+}
+
+// WaitingSurpluses returns the payments whose surplus waits, and that pass a filter.
+func WaitingSurpluses(tx *store.ReadTx, passes func(*store.BankPayment) bool) (payments []*store.BankPayment) {
+	tx.BankPaymentsAfter(0, true, func(p *store.BankPayment) bool {
+		if p.Doubt == store.DoubtSurplus && passes(p) {
+			payments = append(payments, p)
+		}
+		return true
+	})
+	return payments
+}
+
+// IsReturnOf reports whether a debit may take back the whole of a payment, supposing that it is for that payer.
+func IsReturnOf(debit, p *store.BankPayment) bool {
+	return debit.Currency == p.Currency && debit.Amount == p.Amount.Neg() && !debit.Day.Before(p.Day)
+}
+
+// requireSurplusBooked refuses to take a returned payment from a customer who has got only a part of it.
+func requireSurplusBooked(tx *store.ReadTx, debit *store.BankPayment, to part) error {
+	request, found := tx.PaymentRequest(string(to.payer))
+	if !found || !debit.Amount.IsNegative() {
+		return nil
+	}
+	isReturned := func(p *store.BankPayment) bool { return p.Customer == request.CustomerNumber && IsReturnOf(debit, p) }
+	returned := WaitingSurpluses(tx, isReturned)
+	if len(returned) == 0 {
+		return nil
+	}
+	return core.Refuse(registry.CodeStatusProhibits, "payment", fmt.Sprint(debit.Number),
+		"it takes back payment %d, whose surplus the customer has not got; first run: cadastre billing assign %[1]d %s",
+		returned[0].Number, returned[0].Request)
 }

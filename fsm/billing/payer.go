@@ -21,6 +21,8 @@ type Customers interface {
 	// ChoiceFor returns what a new payment to a customer's request needs for the names that it quotes, and
 	// which other requests its surplus could be for.
 	ChoiceFor(tx *store.ReadTx, p *store.BankPayment) Choice
+	// TellOfSurplus asks the customer what the surplus of a payment is for.
+	TellOfSurplus(ctx *core.Context, p *store.BankPayment)
 	// Credit completes and issues the credit note for a customer's invoice, and the row that books it.
 	Credit(ctx *core.Context, books *store.Books, invoice, note *store.Invoice, row *store.LedgerRow) error
 	// Recover enters a customer's document again that a restore has lost.
@@ -35,8 +37,6 @@ type Quoted struct {
 	Name registry.DomainName
 	// IsMistake is set if the row takes back a wrong booking of staff, so that it says nothing about the customer.
 	IsMistake bool
-	// IsSurplus is set if the payer has not quoted the request, and so has not asked for names that have left it.
-	IsSurplus bool
 }
 
 // payer is the owner of a payment's money. This is a registrar, or a direct customer whose money is on

@@ -129,10 +129,6 @@ func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted bi
 // If staff have assigned the payment to one name, and it is less than the request asked for or the request
 // has a debt for that name, then only that name is marked. The names count as paid if the payment has what was
 // asked, or completes their price together with the request's earlier payments.
-//
-// A payment of exactly what the quoted requests asked on the bank's day is not for a name that had moved to another
-// request by that day. For example, a request has two names. After one is deleted, the customer pays the 12.10
-// that are still asked. This money renews the other name, even if the bank has it on the day of the deletion.
 func markWanted(
 	ctx *core.Context, paid *registry.PaymentRequest, quoted billing.Quoted, payment *store.LedgerRow,
 ) (needed money.Amount) {
@@ -143,7 +139,7 @@ func markWanted(
 
 	references := append([]string{paid.Reference}, quoted.References...)
 	bankDay := bankDayOf(ctx.Read(), payment)
-	isExact := ctx.Has(registry.LevelExactPayment) && amount == askedOn(ctx.Read(), references, bankDay)
+	isExact := isExactAtLevel10(ctx, amount, references, bankDay)
 
 	var requests []*registry.PaymentRequest
 	var wanted []*registry.PaymentItem
@@ -154,7 +150,7 @@ func markWanted(
 			return
 		}
 		hadMoved := !slices.Contains(references, p.Reference) && !ctx.Read().Calendar().Day(p.CreatedAt).After(bankDay)
-		if hadMoved && (isExact || quoted.IsSurplus) {
+		if isExact && hadMoved {
 			return
 		}
 		at := slices.IndexFunc(requests, hasReference(p.Reference))
@@ -174,7 +170,7 @@ func markWanted(
 			continue
 		}
 		reopenOrder(ctx, old, payment)
-		eachPresentItem(ctx, old, collect)
+		eachPresentItem(ctx, old, bankDay, collect)
 	}
 
 	var price, asked money.Amount
@@ -207,36 +203,6 @@ func markWanted(
 	return needed
 }
 
-// askedOn returns what the given requests asked on a day. That is what they ask for their open names, and the
-// price of the names that have moved to another request since that day.
-func askedOn(tx *store.ReadTx, references []string, day time.Time) (sum money.Amount) {
-	for _, reference := range slices.Compact(slices.Sorted(slices.Values(references))) {
-		p, found := tx.PaymentRequest(reference)
-		if !found {
-			continue
-		}
-		if p.Has(registry.ItemOpen) {
-			sum = sum.Plus(money.Of(p.AskedMinor))
-		}
-		for _, item := range p.Items {
-			if item.State == registry.ItemVoid && hasMovedAfter(tx, item.Name, day) {
-				sum = sum.Plus(money.Of(item.GrossMinor))
-			}
-		}
-	}
-	return sum
-}
-
-// hasMovedAfter reports whether the open request for a name was made after the given day.
-func hasMovedAfter(tx *store.ReadTx, name registry.DomainName, day time.Time) bool {
-	d, found := tx.Domain(name)
-	if !found {
-		return false
-	}
-	open := OpenRequestOf(tx, d)
-	return open != nil && tx.Calendar().Day(open.CreatedAt).After(day)
-}
-
 // paidTo returns the sum of a request's payments, less its repayments and reversals.
 func paidTo(tx *store.ReadTx, p *registry.PaymentRequest) (sum money.Amount) {
 	for _, row := range tx.RequestPayments(p.Reference) {
@@ -252,13 +218,54 @@ func unusedPayments(tx *store.ReadTx, p *registry.PaymentRequest) money.Amount {
 	return paidTo(tx, p).Minus(paidFor)
 }
 
-// eachPresentItem calls fn for each name of a request that its customer still holds, together with the request
-// that is open for the name now. The given request may be years old. Names that expire soon and have no open
-// request get a new request, unless the customer still owes their last year.
-func eachPresentItem(ctx *core.Context, old *registry.PaymentRequest, fn func(*registry.PaymentRequest, registry.DomainName)) {
+// quotedItems returns the items that the reference of a request quotes in a payment of the given day. It leaves out
+// the names that had left the request by then, unless that leaves none.
+//
+// For example, a request has two names. The customer lets one go, and is then asked only for the other. No later
+// payment with this reference asks for the restore of the first name.
+func quotedItems(tx *store.ReadTx, old *registry.PaymentRequest, day time.Time) []registry.PaymentItem {
+	if tx.FeatureLevel() < registry.LevelLeftNameNotQuoted {
+		return old.Items
+	}
+	var remaining []registry.PaymentItem
+	hasName := false
+	for _, item := range old.Items {
+		present := old
+		if !isForSale(tx, old, &item) {
+			present = presentRequest(tx, old, item.Name)
+		}
+		isSold := item.State == registry.ItemDone || item.State == registry.ItemInReview
+		hadMoved := present != nil && present != old && !tx.Calendar().Day(present.CreatedAt).After(day)
+		if hadMoved && (!isSold || itemFor(present, item.Name).Operation == registry.OperationRestore) {
+			continue // a sold name leaves only by its deletion, since people pay with last year's reference
+		}
+		remaining = append(remaining, item)
+		hasName = hasName || isSold || present != nil
+	}
+	if !hasName {
+		return old.Items
+	}
+	return remaining
+}
+
+// presentRequest returns the open request for a name that is paid from the same account as old, or nil.
+func presentRequest(tx *store.ReadTx, old *registry.PaymentRequest, name registry.DomainName) *registry.PaymentRequest {
+	d, found := tx.Domain(name)
+	if !found || !isOfAccount(tx, old, d) {
+		return nil
+	}
+	return OpenRequestOf(tx, d)
+}
+
+// eachPresentItem calls fn for each name that a request's reference quotes on a day and that its customer still holds,
+// together with the request that is open for the name now. The given request may be years old. Names that expire
+// soon and have no open request get a new request, unless the customer still owes their last year.
+func eachPresentItem(
+	ctx *core.Context, old *registry.PaymentRequest, day time.Time, fn func(*registry.PaymentRequest, registry.DomainName),
+) {
 	tx := ctx.Read()
 	var unasked unaskedNames
-	for _, item := range old.Items {
+	for _, item := range quotedItems(tx, old, day) {
 		d, found := tx.Domain(item.Name)
 		if isForSale(tx, old, &item) {
 			fn(old, item.Name)

@@ -51,7 +51,7 @@ func TestRefusedRenewalIsHeldAtOnce(t *testing.T) {
 	logtest.Check(t, s.staff("domain_server_update", bar, "add_statuses"))
 	s.pays(1210, order)
 	s.wantRequest(order, "paid due 0.00 left 12.10")
-	s.wantHeld("one.example is not renewed yet. " +
+	s.wantHeld("one.example is not renewed yet, and is kept at least until 2027-01-24. " +
 		"It is paid, but the rules refuse the order while it has serverRenewProhibited. Lift that status, or the lock that sets it.")
 	s.wantNeglected(map[string]int{})
 	logtest.Check(t, s.staff("domain_server_update", bar, "remove_statuses"))

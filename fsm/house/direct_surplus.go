@@ -35,6 +35,13 @@ func (Customers) ChoiceFor(tx *store.ReadTx, p *store.BankPayment) (choice billi
 	return choice
 }
 
+// TellOfSurplus implements billing.Customers. The mail about money that is left reads the waiting payment.
+func (Customers) TellOfSurplus(ctx *core.Context, p *store.BankPayment) {
+	if paid, found := ctx.Tx().PaymentRequest(p.Request); found {
+		tellOfCredit(ctx, paid)
+	}
+}
+
 // RequestsForSurplus returns the requests to which staff may give the waiting surplus of a payment. It is no part of Apply.
 func RequestsForSurplus(tx *store.ReadTx, p *store.BankPayment) []billing.OtherRequest {
 	paid, found := tx.PaymentRequest(p.Request)
@@ -88,7 +95,7 @@ func neededByQuoted(
 			continue
 		}
 		needed = needed.Plus(money.Of(old.DebtMinor))
-		for _, item := range old.Items {
+		for _, item := range quotedItems(tx, old, p.Day) {
 			l := presentLine(tx, old, item, p.Day)
 			if l == nil || isQuoted[l.Name] {
 				continue

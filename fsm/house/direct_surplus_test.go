@@ -75,7 +75,7 @@ func TestStaffChooseNamesOrCreditInOneStep(t *testing.T) {
 		a := s.requestFor("a")
 		s.imports(arrived(surplusDay, 1210+8000, a))
 		p := s.paymentWithChoices()
-		s.wantIn(p.Outcome(), "12.10 for b.example", "12.10 for c.example", "72.60 to restore drop.example")
+		s.wantIn(fmt.Sprint(p.SurplusAdvice()), "12.10 for b.example", "12.10 for c.example", "72.60 to restore drop.example")
 		_, err := p.SurplusShares([]string{s.requestFor("drop"), s.requestFor("b")})
 		s.wantIn(fmt.Sprint(err), "4.70 EUR more than the surplus")
 		var chosen []string
@@ -100,13 +100,17 @@ func TestStaffChooseNamesOrCreditInOneStep(t *testing.T) {
 // The grace period of b and c ends on 21 March.
 func TestWaitingSurplusPostponesDeletionAndKeepsItsDay(t *testing.T) {
 	s := choiceShop(t)
-	s.imports(arrived(surplusDay, 1210+1210, s.requestFor("a")))
+	a := s.requestFor("a")
+	s.imports(arrived(surplusDay, 1210+1210, a))
+	s.View(func(tx *store.ReadTx) {
+		s.wantIn(fmt.Sprint(invoice.ReadStatus(tx).Warnings), "surplus waits for your choice of names or credit: 1")
+	})
 	s.goTo("2027-03-01", "2027-03-21")
 	s.waitUntil("2027-04-03")
 	s.wantNames("deleted", "2028", "2027", "2027")
 	s.waitUntil("2027-04-04")
 	s.wantNames("deleted", "2028", "deleted", "deleted")
-	s.wantIn(s.paymentWithChoices().Outcome(), "12.10 to restore c.example")
+	s.wantIn(fmt.Sprint(s.paymentWithChoices().SurplusAdvice()), "12.10 to restore c.example")
 	logtest.Check(t, s.decides(`"registrar": "c.example"`))
 	s.wantNames("deleted", "2028", "deleted", "2028")
 }
@@ -176,17 +180,53 @@ func TestLapsedOrderThatWasPaidInTimeGetsItsShare(t *testing.T) {
 	s.wantIn(s.firstPayment().Outcome(), "waits: a surplus of 20.00")
 }
 
-// The unquoted request had two names, of which drop.example was deleted before the payment.
-func TestSurplusAsksForNoNameThatHasLeftARequest(t *testing.T) {
-	s := newShop(t, "drop")
-	s.goTo("2026-02-01")
-	s.registers("keep", 1)
-	s.registers("other", 2)
-	s.goTo("2026-12-11", "2027-01-10", "2027-01-30", "2027-02-01")
-	order := s.asks("other")
-	s.pays(1210+1210, order)
-	s.wantName("keep", "2028")
-	s.goTo("2027-02-10")
-	s.paidOn("2027-02-10", 8000, order)
-	s.wantName("drop", "deleted")
+// The request had drop.example, which was deleted on 30 January, and keep.example. An order for three new names asks for 72.60.
+func TestReferenceQuotesNoNameThatHasLeftItsRequest(t *testing.T) {
+	const day = "2027-02-01"
+	for name, c := range map[string]struct {
+		pays   func(s shop, shared, order string)
+		credit string
+	}{
+		"the sum with the shared reference": {func(s shop, shared, _ string) { s.pays(1210+7260, shared) }, "0.00"},
+		"the sum with the other reference":  {func(s shop, _, order string) { s.pays(1210+7260, order) }, "0.00"},
+		"the sum by card":                   {func(s shop, shared, _ string) { s.paidOn(day, 1210+7260, shared) }, "0.00"},
+		"the finished reference again": {func(s shop, shared, _ string) {
+			s.pays(1210, shared)
+			s.pays(7260, shared)
+		}, "0.00"},
+		"rounded up, and later credit": {func(s shop, shared, order string) {
+			s.pays(1300, shared)
+			s.paidOn(day, 2*7260, order)
+		}, "73.50"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newShop(t, "drop")
+			s.goTo("2026-02-01")
+			s.registers("keep", 1)
+			s.goTo("2026-12-11")
+			shared := s.requestFor("drop")
+			s.goTo("2027-01-10", "2027-01-30", day)
+			order := s.Do("operator", "billing_request", `"names": ["x.example", "y.example", "z.example"], "registrant": "jane"`).GetPaymentRequest()
+			s.settle()
+			c.pays(s, shared, order)
+			s.wantName("drop", "deleted")
+			s.wantName("keep", "2028")
+			s.wantName("z", "2028")
+			s.wantMoney(shared, c.credit+" 0.00")
+		})
+	}
+}
+
+func TestReturnWaitsUntilTheSurplusIsBooked(t *testing.T) {
+	s := choiceShop(t)
+	a := s.requestFor("a")
+	s.imports(arrived(surplusDay, 2420, a))
+	returned := arrived(surplusDay, -2420, a)
+	returned.IsReversal = true
+	s.imports(returned)
+	const assignReturn = `"number": 2, "amount_minor": -2420, "registrar": %q`
+	s.wantIn(fmt.Sprint(s.staff("billing_decide", assignReturn, a)), "first run: cadastre billing assign 1 "+a)
+	logtest.Check(t, s.decides(`"registrar": %q`, a))
+	logtest.Check(t, s.staff("billing_decide", assignReturn, a))
+	s.wantMoney(a, "-12.10 0.00") // the year that the payment has bought
 }

@@ -113,6 +113,43 @@ func (s *spending) markExpired(ctx *core.Context, requests []*registry.PaymentRe
 	return hasMarked
 }
 
+// isExactAtLevel10 reports whether a payment is of exactly what its requests asked on the bank's day. At level 10 only
+// such a payment leaves out the names that had moved to another request.
+func isExactAtLevel10(ctx *core.Context, amount money.Amount, references []string, day time.Time) bool {
+	isAtLevel10 := ctx.Has(registry.LevelExactPayment) && !ctx.Has(registry.LevelLeftNameNotQuoted)
+	return isAtLevel10 && amount == askedOn(ctx.Read(), references, day)
+}
+
+// askedOn returns what the given requests asked on a day. That is what they ask for their open names, and the
+// price of the names that have moved to another request since that day.
+func askedOn(tx *store.ReadTx, references []string, day time.Time) (sum money.Amount) {
+	for _, reference := range slices.Compact(slices.Sorted(slices.Values(references))) {
+		p, found := tx.PaymentRequest(reference)
+		if !found {
+			continue
+		}
+		if p.Has(registry.ItemOpen) {
+			sum = sum.Plus(money.Of(p.AskedMinor))
+		}
+		for _, item := range p.Items {
+			if item.State == registry.ItemVoid && hasMovedAfter(tx, item.Name, day) {
+				sum = sum.Plus(money.Of(item.GrossMinor))
+			}
+		}
+	}
+	return sum
+}
+
+// hasMovedAfter reports whether the open request for a name was made after the given day.
+func hasMovedAfter(tx *store.ReadTx, name registry.DomainName, day time.Time) bool {
+	d, found := tx.Domain(name)
+	if !found {
+		return false
+	}
+	open := OpenRequestOf(tx, d)
+	return open != nil && tx.Calendar().Day(open.CreatedAt).After(day)
+}
+
 // awaitsRepricing reports whether a timely payment was booked before registry.LevelBankDay, and has not lowered the
 // price of a restore yet. From registry.LevelFeeOnlyIfAsked on, continueAccountChecks has seen to that.
 func awaitsRepricing(tx *store.ReadTx, s *spending) bool {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"cadastre/fsm/core"
+	"cadastre/fsm/billing"
 	"cadastre/fsm/house"
 	"cadastre/query/invoice"
 	"cadastre/registry"
@@ -121,6 +122,12 @@ func describeCredit(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool
 		return Item{}, false
 	}
 	item := s.aboutRequest(tx, n, p)
+	isForRequest := func(payment *store.BankPayment) bool { return payment.Request == p.Reference }
+	if waiting := billing.WaitingSurpluses(tx, isForRequest); len(waiting) > 0 {
+		item.Amount = waiting[len(waiting)-1].Rest().FormatWithCurrency(p.Currency)
+		item.State = "waiting"
+		return item, true
+	}
 	spare := house.SpareCredit(tx, p)
 	item.Amount, item.IsOver = spare.FormatWithCurrency(p.Currency), p.Contact == "" && len(tx.CustomerLinks(p.CustomerNumber, 1)) == 0
 	for _, sold := range p.Items {

@@ -45,8 +45,9 @@ type BankPayment struct {
 	Rest     string         `json:"rest,omitempty" doc:"What is not booked of a divided payment. The state is that of this."`
 	Proposed []PaymentShare `json:"proposed_shares,omitempty" doc:"What its references ask for, if it is for several customers."`
 
-	Suggested []PaymentShare `json:"suggested_requests,omitempty" doc:"The open requests whose references are one character away from one in its text, each with what it asks for."`
-	Choices   []PaymentShare `json:"open_requests,omitempty" doc:"The customer's other open requests, if a surplus waits, each with what it asks of this money. A share for payment_request is credit."`
+	Suggested  []PaymentShare `json:"suggested_requests,omitempty" doc:"The open requests whose references are one character away from one in its text, each with what it asks for."`
+	Choices    []PaymentShare `json:"open_requests,omitempty" doc:"The customer's other open requests, if a surplus waits, each with what it asks of this money. A share for payment_request is credit."`
+	ReturnedBy uint64         `json:"returned_by,omitempty" doc:"The waiting payment that takes this one back, if a surplus waits. Keep the surplus as credit before you assign that."`
 }
 
 // PaymentOf describes a payment.

@@ -11,7 +11,7 @@ import (
 	"cadastre/store"
 )
 
-// maxChoicesInText bounds the requests and the names that the outcome of a payment lists, so that it stays a line.
+// maxChoicesInText bounds the names that the text of a choice lists, so that it stays a line.
 const maxChoicesInText = 3
 
 // SurplusChoices returns the first requests that the waiting surplus of a payment may be for, each with what it
@@ -54,15 +54,8 @@ func (s *PaymentShare) ChoiceText() string {
 
 func (p *BankPayment) outcomeOfSurplus() string {
 	text := "waits: a surplus of " + p.Unbooked().Format(p.Currency) + " beyond " + p.Request
-	var choices []string
-	for _, share := range p.Choices[:min(len(p.Choices), maxChoicesInText)] {
-		choices = append(choices, share.ChoiceText())
-	}
-	if len(p.Choices) > maxChoicesInText {
-		choices = append(choices, "more")
-	}
-	if len(choices) > 0 {
-		text += "; the customer is also asked " + strings.Join(choices, ", and ")
+	if p.ReturnedBy != 0 {
+		text += fmt.Sprintf("; payment %d returns it, so keep it as credit before you assign that", p.ReturnedBy)
 	}
 	return text
 }
@@ -72,13 +65,49 @@ func (p *BankPayment) SurplusAdvice() (lines []string) {
 	if !p.HasWaitingSurplus() {
 		return nil
 	}
-	lines = append(lines,
-		fmt.Sprintf("Payment %d has a surplus of %s. Ask the customer what it is for, and give one or more of these to: cadastre billing divide %[1]d",
-			p.Number, p.Unbooked().FormatWithCurrency(p.Currency)))
-	for _, share := range p.Choices {
-		lines = append(lines, fmt.Sprintf("  %s=%s  pays %s", share.To, share.Amount, share.ChoiceText()))
+	if p.ReturnedBy != 0 {
+		return []string{fmt.Sprintf("The bank has returned payment %d. Run: cadastre billing assign %[1]d %s, and then assign payment %d.",
+			p.Number, p.Request, p.ReturnedBy)}
 	}
-	return append(lines, fmt.Sprintf("  %s=%s  keeps that amount as credit", p.Request, p.Unbooked().Format(p.Currency)))
+	lines = append(lines, fmt.Sprintf("Payment %d has a surplus of %s. Ask the customer what it is for, and give the shares to: cadastre billing divide %[1]d",
+		p.Number, p.Unbooked().FormatWithCurrency(p.Currency)))
+	for _, share := range p.Choices {
+		if p.Covers(&share) {
+			lines = append(lines, fmt.Sprintf("  %s=%s  pays %s", share.To, share.Amount, share.ChoiceText()))
+		} else {
+			lines = append(lines, fmt.Sprintf("  %s asks for more: %s", share.To, share.ChoiceText()))
+		}
+	}
+	return append(lines, fmt.Sprintf("  %s=%s  keeps that amount as credit, which goes to the oldest request; give only the rest beside other shares",
+		p.Request, p.Unbooked().Format(p.Currency)))
+}
+
+// Covers reports whether the surplus of a payment is enough for one of its Choices.
+func (p *BankPayment) Covers(choice *PaymentShare) bool {
+	return !p.Unbooked().Less(writtenAmount(choice.Amount, p.Currency))
+}
+
+// ReturnOfSurplus returns the number of the waiting debit that takes back a payment whose surplus waits, or 0.
+func ReturnOfSurplus(tx *store.ReadTx, p *store.BankPayment) (number uint64) {
+	if p.State != store.BankWaiting || p.Doubt != store.DoubtSurplus {
+		return 0
+	}
+	tx.BankPaymentsAfter(0, true, func(debit *store.BankPayment) bool {
+		if debit.Customer == p.Customer && billing.IsReturnOf(debit, p) {
+			number = debit.Number
+		}
+		return number == 0
+	})
+	return number
+}
+
+// surplusWarnings says how many surpluses wait, if any do.
+func surplusWarnings(tx *store.ReadTx) []string {
+	waiting := billing.WaitingSurpluses(tx, func(*store.BankPayment) bool { return true })
+	if len(waiting) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("Payments whose surplus waits for your choice of names or credit: %d; see: cadastre billing payments", len(waiting))}
 }
 
 // SurplusShares returns the shares, as Division takes them, that pay the chosen requests and keep the rest of the

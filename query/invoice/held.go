@@ -86,7 +86,7 @@ func (h UnpaidName) Sentence() string {
 		return idn.Display(h.Name) + " is out of the DNS, and stays in redemption. " + h.ToDo
 	}
 	if h.IsPaid {
-		return idn.Display(h.Name) + " is not renewed yet. " + h.ToDo
+		return idn.Display(h.Name) + " is not renewed yet, and is kept at least until " + h.Until + ". " + h.ToDo
 	}
 	if h.InRedemption {
 		return idn.Display(h.Name) + " stays in redemption until the books are complete, or you release it. " + h.ToDo
@@ -182,7 +182,7 @@ func noHolderWarnings(tx *store.ReadTx) []string {
 }
 
 // customerWarnings returns the warnings about direct customers that staff have to act on: held
-// names, stranded money and names without a holder.
+// names, waiting surpluses, stranded money and names without a holder.
 func customerWarnings(tx *store.ReadTx) (all []string) {
 	held := HeldNames(tx)
 	for _, h := range held[:min(len(held), maxLostSalesShown)] {
@@ -191,6 +191,7 @@ func customerWarnings(tx *store.ReadTx) (all []string) {
 	if len(held) > maxLostSalesShown {
 		all = append(all, "More names are kept like these; see: cadastre billing requests --show held")
 	}
+	all = append(all, surplusWarnings(tx)...)
 	var numbers []string
 	for _, p := range tx.PaymentRequestsIf(store.RequestsWithMoney, maxListedInStatus, func(p *registry.PaymentRequest) bool { return IsStranded(tx, p) }) {
 		numbers = append(numbers, fmt.Sprint(p.CustomerNumber))

@@ -72,9 +72,19 @@ func partyLacks(p *BillingParty, schemes []string) (missing []string) {
 	return missing
 }
 
+// addressLacks returns what Peppol misses of an address in the seller's country. The rules are NL-R-002, NL-R-004,
+// IS-R-003 and IS-R-005.
+func addressLacks(p *BillingParty) []string {
+	isWhole := len(p.Street) > 0 && p.PostalCode != "" && (p.City != "" || p.Country == "IS")
+	if isWhole || (p.Country != "NL" && p.Country != "IS") {
+		return nil
+	}
+	return []string{"an address with street, postal code and city"}
+}
+
 // sellerLacks returns what Peppol misses of the seller, whoever the buyer is.
 func sellerLacks(seller *BillingParty) []string {
-	return partyLacks(seller, registerSchemes(seller.Country))
+	return append(partyLacks(seller, registerSchemes(seller.Country)), addressLacks(seller)...)
 }
 
 // buyerLacks returns what Peppol misses of a buyer, or of a sale within one country.
@@ -89,9 +99,9 @@ func buyerLacks(seller, buyer *BillingParty) []string {
 	case buyer.Country == "DE": // DE-R-005 and DE-R-006
 		return []string{"the name and telephone of the seller's contact, which Cadastre does not write"}
 	case buyer.Country == "NL" && buyer.RegistrationNumber == "" && !hasOtherTaxNumber: // the file then has no such number
-		return partyLacks(buyer, nil)
+		return append(partyLacks(buyer, nil), addressLacks(buyer)...)
 	default:
-		return partyLacks(buyer, registerSchemes(buyer.Country))
+		return append(partyLacks(buyer, registerSchemes(buyer.Country)), addressLacks(buyer)...)
 	}
 }
 

@@ -1,6 +1,7 @@
 package invoice_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -91,5 +92,23 @@ func TestIssuedInvoiceKeepsWhatItDeclared(t *testing.T) {
 	after := string(w.Documents()[0].UBL())
 	if after != before || !strings.Contains(after, "peppol") || !strings.Contains(after, ">0106:12345678<") {
 		t.Errorf("the file was\n%s\nand is\n%s", before, after)
+	}
+}
+
+// NL-R-004
+func TestDutchBuyerNeedsAPostalCodeForPeppol(t *testing.T) {
+	dutch := party{"NL", "0106:12345678", "0106:12345678"}
+	w, _ := invoiceBetween(t, registry.MaxFeatureLevel, dutch, dutch)
+	w.Do("operator", "registrar_update", `"id": "buyer", "billing": {"party": {"name": "Buyer", "street": ["Quay 1"], "city": "Town",
+		"country": "NL", "electronic_address": "0106:12345678"}}`)
+	w.Do("operator", "billing_book", `"registrar": "buyer", "kind": "fee", "amount_minor": 100, "text": "Training"`)
+	w.CloseMonth()
+	var rules []string
+	for _, d := range w.Documents() {
+		rules = append(rules, d.Invoice.Net+" "+d.Rules)
+	}
+	slices.Sort(rules)
+	if want := []string{"1.00 en16931", "150.00 peppol"}; !slices.Equal(rules, want) {
+		t.Errorf("the invoices declare %q, want %q", rules, want)
 	}
 }

@@ -46,7 +46,10 @@ func (v *View) describePayment(twins *billing.Twins, stored *store.BankPayment) 
 		p.Name = invoice.BilledNameOf(v.tx, stored)
 		p.Suggested = invoice.SuggestedRequests(v.tx, stored)
 	}
-	p.Choices = invoice.SurplusChoices(v.tx, stored)
+	p.ReturnedBy = invoice.ReturnOfSurplus(v.tx, stored)
+	if p.ReturnedBy == 0 {
+		p.Choices = invoice.SurplusChoices(v.tx, stored)
+	}
 	p.Proposed = invoice.ProposedShares(v.tx, stored)
 	return p
 }

@@ -45,6 +45,8 @@ type entry struct {
 	bookedTo string
 	// unquoted has the other requests that the payer means it for, with their amounts.
 	unquoted []share
+	// omits has the names that had left a request, whose mail asked only for its other names.
+	omits []term
 	// shares is what is booked of it if it is divided. bookedPart is their sum while its surplus waits.
 	shares     []share
 	bookedPart amount

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 )
 
 // The registry must choose no name for a customer: what staff do with a surplus, and what may be bought unasked.
@@ -35,6 +36,24 @@ func (s *story) givesUp(p *person, items []item) bool {
 		return true
 	}
 	return items[0].Operation == "restore" && p.givenUp[items[0].Name]
+}
+
+// givesUpOne has a customer let the first name of a shared request go, if the others outlast it. It returns how long they
+// wait with the payment for the others, which is until that name is deleted, or 0.
+func (s *story) givesUpOne(p *person, items []item) time.Duration {
+	if len(items) < 2 || items[0].Operation != "renew" {
+		return 0
+	}
+	byExpiry := slices.SortedStableFunc(slices.Values(items), func(a, b item) int {
+		return s.names[a.Name].expires.Compare(s.names[b.Name].expires)
+	})
+	first := s.names[byExpiry[0].Name].expires
+	if s.names[byExpiry[len(byExpiry)-1].Name].expires.Sub(first) < 10*day || !s.chance(30+p.givesUpPercent) {
+		return 0
+	}
+	p.givenUp[byExpiry[0].Name] = true
+	s.note("names of a shared request given up", p, byExpiry[0].Name)
+	return max(0, first.Add((graceDays+2)*day).Sub(s.today()))
 }
 
 // placeMoney has the bookkeeper ask the payer what a payment is for, and book what is left of it in one step.
@@ -99,7 +118,7 @@ func (s *story) auditFee(p *person, reference string, sold item) {
 			return e.mistake.request == listing && !e.mistake.madeOn.Before(expiry)
 		}
 		isSince := e.state != "booked" || !e.day.Before(expiry) || !e.bookedOn.Before(expiry)
-		return e.person == p && e.amount > 0 && e.state != "bank" && isSince && e.isFor(listing)
+		return e.person == p && e.amount > 0 && e.state != "bank" && isSince && e.isFor(listing) && !slices.Contains(e.omits, term{listing, sold.Name})
 	}
 	for listed := range s.terms {
 		if listed.name == sold.Name && slices.ContainsFunc(s.bank.entries, func(e *entry) bool { return asks(listed.request, e) }) {

@@ -138,6 +138,7 @@ func (s *story) decideOn(r *request) {
 	case way == "late" && operation == "renew":
 		delay = s.days(60, 85)
 	}
+	delay = cmp.Or(s.givesUpOne(p, items), delay)
 	p.unpaid = append(p.unpaid, r.Reference)
 	if slices.Contains(s.people[:agencyClients], p) {
 		s.later(delay, s.payAsAgency)
@@ -199,6 +200,9 @@ func (s *story) pay(p *person, reference, way string) {
 			e.amount = s.requests[each].Due
 		} else if len(w.items) > 0 {
 			s.delayUntilAsked(r)
+			for _, i := range r.itemsThatAre("void") {
+				e.omits = append(e.omits, term{each, i.Name})
+			}
 			wishes, payBy = append(wishes, w), slices.MinFunc([]time.Time{cmp.Or(payBy, s.lastDay(r)), s.lastDay(r)}, time.Time.Compare)
 		}
 	}

@@ -18,7 +18,8 @@ func newWaiveCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Short: "Let a direct customer off the rest of a payment request, or off a restore fee",
 		Long: `Sells the names of a request for what its customer has paid, as when their bank has taken a fee.
 The invoice has the lower price. The amount must be what the request still asks for.
-To waive only the fee of a restore, give that fee as the amount. Nothing need be paid for that, and the year stays due.`,
+To waive only the fee of a restore, give that fee as the amount. Nothing need be paid for that, and the year stays due.
+It is taken from the customer's credit, if there is any.`,
 		Example: "  cadastre billing waive RF112762441082704374 --amount 0.50 --reason 'Fee of the bank'",
 		Args:    cobra.ExactArgs(1),
 	}
@@ -42,7 +43,7 @@ To waive only the fee of a restore, give that fee as the amount. Nothing need be
 			waived := money.Of(command.GetBillingWaive().GetAmountMinor()).Format(r.Currency)
 			text := fmt.Sprintf("Waived %s %s. The request %s is now paid.", waived, r.Currency, r.Reference)
 			if waived != r.Due {
-				text = fmt.Sprintf("Waived the restore fee of %s %s. The name returns once the rest of %s is paid.", waived, r.Currency, r.Reference)
+				text = fmt.Sprintf("Waived the restore fee of %s %s. The name returns once a payment or any credit covers the rest of %s.", waived, r.Currency, r.Reference)
 			}
 			return a.PrintResult(map[string]any{"reference": r.Reference, "waived": waived, "currency": r.Currency}, text)
 		})
