@@ -155,7 +155,10 @@ func messageValues(m *registry.PollMessage) []eppxml.MessageValue {
 		return []eppxml.MessageValue{{Name: "threshold", Value: registry.FormatAmount(m.LowBalance.ThresholdMinor, m.LowBalance.Currency)}}
 	case registry.PollUnusedContact:
 		return []eppxml.MessageValue{{Name: "contact", Value: m.Key}, {Name: "deletedAt", Value: eppxml.FormatTime(m.ActAt)}}
-	case registry.PollExpired:
+	case registry.PollExpired, registry.PollExpiryNotice:
+		if m.Kind == registry.PollExpiryNotice && !m.ActAt.After(m.ExpiresAt) {
+			return nil
+		}
 		return []eppxml.MessageValue{{Name: "deletedAt", Value: eppxml.FormatTime(m.ActAt)}}
 	default:
 		return nil
@@ -183,6 +186,9 @@ func messageText(m *registry.PollMessage) string {
 		}
 		return "The registry agreed to what you asked for with the " + object
 	case registry.PollExpiryNotice:
+		if m.ActAt.After(m.ExpiresAt) {
+			return fmt.Sprintf("The %s expires at %s; without a renewal it is deleted at %s", object, instantText(m.ExpiresAt), instantText(m.ActAt))
+		}
 		return fmt.Sprintf("The %s expires at %s", object, instantText(m.ExpiresAt))
 	case registry.PollRedemption:
 		return fmt.Sprintf("The %s expired and was deleted; it can be restored until %s", object, instantText(m.ActAt))

@@ -63,13 +63,3 @@ func TestFirstFailedTransferLeavesAWeekToRenew(t *testing.T) {
 		})
 	}
 }
-
-func TestTransferThatFailsInTheGracePeriodAddsNothing(t *testing.T) {
-	s := newScenario(t, `"auto_renew": false, "expiry_grace_days": 30`)
-	s.register("one.example")
-	lastDay := s.domain("one.example").ExpiresAt.Add(days(30))
-	s.jump(lastDay.Add(-days(3)).Sub(s.now))
-	s.do(`reg-b domain_transfer_request {"name": "one.example", "auth_proof": $AUTH}`)
-	s.do(`reg-a domain_transfer_reject {"name": "one.example"}`)
-	want(s, "last day", s.domain("one.example").ExpiryGraceEndsAt, lastDay)
-}

@@ -152,7 +152,8 @@ type Domain struct {
 	// ExpiryWaits says that the term, or the grace after it, ended while a transfer was pending
 	// or a case locked the domain. The end of that decides what becomes of the domain.
 	ExpiryWaits bool
-	// WeekGivenFor is the expiry after which a failed transfer has left a week to renew. A term gets that once.
+	// WeekGivenFor is the expiry of the term in which a transfer has failed after the policy's last day, and
+	// has left a week to renew. A sponsor gets that once in a term.
 	WeekGivenFor time.Time
 	// EndedUngranted marks a request for the name that has ended, while the hosts below it are being removed.
 	// It is then pendingDelete, which cannot stand beside pendingCreate.

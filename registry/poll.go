@@ -25,7 +25,7 @@ const (
 	PollDelegationFailing PollKind = 181
 	// PollExpired: the domain expired; it can be renewed until ActAt and is deleted then.
 	PollExpired PollKind = 130
-	// PollExpiryNotice: the domain expires at ExpiresAt.
+	// PollExpiryNotice: the domain expires at ExpiresAt. If ActAt is later, a transfer has left time to renew it until then.
 	PollExpiryNotice PollKind = 131
 	// PollDecision: staff decided on what Action asked for, or the time for it is over; IsRefused says how.
 	PollDecision   PollKind = 132

@@ -82,9 +82,15 @@ func (r *Context) renew(tld *registry.TLD, d *registry.Domain, until time.Time, 
 
 // changeSponsor gives a domain and the hosts below it to another registrar. The former registrar's
 // pending requests end, and the transfer code is cleared. finish makes the caller's own changes to
-// the new version before it is written.
-func (r *Context) changeSponsor(old *registry.Domain, to registry.RegistrarID, at time.Time, finish func(next *registry.Domain)) *registry.Domain {
+// the new version before it is written. announce sends the messages about the transfer, which come
+// before those about the name's deadlines.
+func (r *Context) changeSponsor(
+	old *registry.Domain, to registry.RegistrarID, at time.Time, finish, announce func(next *registry.Domain),
+) *registry.Domain {
 	old = r.voidUpdate(old)
+	if r.Has(registry.LevelWeekToRenew) {
+		old = r.WithStoppedTime(old)
+	}
 	r.tellHolderOfEvent(old, registry.NoticeTransferred, registry.NoticeEvent{Losing: old.Sponsor, Gaining: to, Date: at})
 	next := *old
 	next.Sponsor = to
@@ -94,9 +100,18 @@ func (r *Context) changeSponsor(old *registry.Domain, to registry.RegistrarID, a
 		next.UnlockAsk = nil
 	}
 	finish(&next)
+	mustTellLastDay := r.decideExpiryAgain(&next, at)
 	r.touched(&next.Provenance, at)
 	r.putDomain(old, &next)
 	r.moveSubordinateHosts(&next, at)
+	announce(&next)
+	if mustTellLastDay {
+		r.tellOfLastDay(&next)
+	}
+	// A deadline that has changed on the way has been told already.
+	if next.Verification != nil && next.Verification == old.Verification && r.Has(registry.LevelDeadlineOnArrival) {
+		r.tellSponsorOfDeadline(&next)
+	}
 	return &next
 }
 
@@ -117,7 +132,7 @@ type ending struct {
 // minor units, and whether the name is free already.
 func (r *Context) endName(tld *registry.TLD, d *registry.Domain, how ending) (refunded money.Amount, isGone bool) {
 	if d.Transfer.IsPending() {
-		d = r.failTransfer(d, registry.TransferServerCancelled, how.at, false)
+		d = r.failTransfer(d, registry.TransferServerCancelled, how.at, leaveNoWeek)
 	}
 	if d.Pending != nil && r.Has(registry.LevelRequestLife) {
 		d = r.closeRequest(d, registry.ProposalVoid, registry.CodeObjectDoesNotExist)

@@ -376,7 +376,7 @@ func (r *Context) decideTransfer(
 		d = r.FailDomainTransfer(d, registry.TransferServerCancelled, r.now)
 	}
 	transfer := r.handedOver(d, to)
-	next := r.changeSponsor(d, to, r.now, func(next *registry.Domain) {
+	r.changeSponsor(d, to, r.now, func(next *registry.Domain) {
 		next.Transfer = transfer
 		next.Orgs = nil
 		if registrant == "" {
@@ -385,12 +385,13 @@ func (r *Context) decideTransfer(
 		}
 		replaceContacts(next, func(registry.ContactID) registry.ContactID { return registrant })
 		next.Registrant = registrant
+	}, func(next *registry.Domain) {
+		r.notifyTransfer(next, transfer)
+		change.State = registry.ChangeBefore
+		r.NotifyState(transfer.Losing, registry.KindDomain, next.ROID, string(next.Name), change)
+		change.State = registry.ChangeAfter
+		r.NotifyState(to, registry.KindDomain, next.ROID, string(next.Name), change)
 	})
-	r.notifyTransfer(next, transfer)
-	change.State = registry.ChangeBefore
-	r.NotifyState(transfer.Losing, registry.KindDomain, next.ROID, string(next.Name), change)
-	change.State = registry.ChangeAfter
-	r.NotifyState(to, registry.KindDomain, next.ROID, string(next.Name), change)
 	return transfer
 }
 

@@ -44,40 +44,46 @@ func (r *Context) completeDomainTransfer(tld *registry.TLD, d *registry.Domain, 
 		r.takeContacts(tld, next, own)
 		next.ExpiresAt, next.Graces = before, nil
 		r.extendTerm(tld, next, extension{until: expiresAt, years: d.Transfer.PeriodYears, row: row, grace: registry.GraceTransfer, at: at})
-	})
-	r.notifyDomainTransfer(moved)
+	}, r.notifyDomainTransfer)
 	r.takeVariantsAlong(tld, moved, variants, own, at)
 	return moved
 }
 
 // FailDomainTransfer ends a transfer that leaves the domain where it is.
 func (r *Context) FailDomainTransfer(d *registry.Domain, status registry.TransferStatus, at time.Time) *registry.Domain {
-	return r.failTransfer(d, status, at, r.earnsWeekToRenew(d, at))
+	if !r.Has(registry.LevelWeekToRenew) {
+		return r.failTransfer(d, status, at, r.leaveWeekAtLevel10)
+	}
+	return r.failTransfer(d, status, at, r.leaveWeekAfterFailure)
 }
 
-// failTransfer is FailDomainTransfer for a caller who knows whether the name gets a week to renew.
-// One that is being deleted does not.
-func (r *Context) failTransfer(d *registry.Domain, status registry.TransferStatus, at time.Time, givesWeek bool) *registry.Domain {
+// weekRule gives the new version of a name whose transfer has failed time to renew, and reports
+// whether that moves its last day.
+type weekRule func(old, next *registry.Domain, at time.Time) (hasMoved bool)
+
+// leaveNoWeek is the weekRule for a name that is being deleted.
+func leaveNoWeek(_, _ *registry.Domain, _ time.Time) bool { return false }
+
+// failTransfer is FailDomainTransfer for a caller who chooses the rule.
+func (r *Context) failTransfer(d *registry.Domain, status registry.TransferStatus, at time.Time, leaveWeek weekRule) *registry.Domain {
 	r.releaseReserved(d.Transfer)
 	next := *d
 	next.Transfer = ended(d.Transfer, status, at, time.Time{})
 	next.Pending, next.Statuses = nil, d.Statuses.Without(registry.StatusPendingTransfer)
 	next.ExpiryWaits = false
 	switch {
-	case givesWeek:
-		next.ExpiryGraceEndsAt = at.Add(timeToRenew)
-		next.WeekGivenFor = d.ExpiresAt
 	case d.ExpiryWaits && r.StandsStill(AllPeriods, d): // its registrar cannot renew it even now
 		next.ExpiryGraceEndsAt = at.Add(timeToRenew)
 	case d.ExpiryWaits:
 		next.ExpiryGraceEndsAt = at
 	}
+	hasMoved := leaveWeek(d, &next, at)
 	r.touched(&next.Provenance, at)
 	r.putDomain(d, &next)
 	r.notifyDomainTransfer(&next)
 	r.giveMissedNotice(&next, d.Transfer.RequestedAt)
-	if givesWeek {
-		r.tellOfExpiry(&next)
+	if hasMoved {
+		r.tellOfLastDay(&next)
 	}
 	return &next
 }
@@ -155,6 +161,9 @@ func (r *Context) domainTransferRequest(c *fsmpb.DomainTransferRequest) (*fsmpb.
 		return nil, err
 	}
 	if err := requireTransferable(domain.Statuses); err != nil {
+		return nil, err
+	}
+	if err := r.requireNotDue(tld, domain); err != nil {
 		return nil, err
 	}
 	if err := r.includeVariants(tld, domain); err != nil {

@@ -38,11 +38,10 @@ type Expiry struct {
 	IsFree bool
 }
 
-// ExpiryOf is the one function that decides whether expiry may delete a name. It takes the week after a
-// failed transfer from the name's grace period, where FailDomainTransfer has put it.
+// ExpiryOf is the one function that decides whether expiry may delete a name.
 func ExpiryOf(tx *store.ReadTx, tld *registry.TLD, d *registry.Domain) Expiry {
 	renewsAt := cmp.Or(d.ExpiryGraceEndsAt, d.ExpiresAt)
-	lastDay := cmp.Or(d.ExpiryGraceEndsAt, policy.AddDays(d.ExpiresAt, tld.Policy.ExpiryGraceDays))
+	lastDay := cmp.Or(d.ExpiryGraceEndsAt, Later(policyLastDay(tld, d), lastTransferEnd(tx, d).Add(timeToRenew)))
 	switch {
 	case tx.FeatureLevel() >= registry.LevelOwnNamesRenew && isOwnName(tx, d.Name):
 		return Expiry{Action: ExpiryRenews, At: renewsAt, IsFree: !tld.Policy.AutoRenew}
@@ -89,9 +88,8 @@ func (r *Context) endTerm(tld *registry.TLD, d *registry.Domain, dueAt, next tim
 		return
 	}
 	if d.ExpiryGraceEndsAt.IsZero() {
-		renewableUntil := r.RenewableUntil(d.TLD, dueAt)
-		if tld.Policy.ExpiryGraceDays > 0 || renewableUntil.After(dueAt) {
-			r.beginExpiryGrace(tld, d, Later(next, renewableUntil))
+		if until, hasGrace := r.expiryGrace(tld, d, dueAt, next); hasGrace {
+			r.beginExpiryGrace(d, until)
 			return
 		}
 	}
@@ -119,17 +117,21 @@ func (r *Context) AutoRenew(tld *registry.TLD, d *registry.Domain, at time.Time)
 	r.notifyDomain(d.Sponsor, &next, registry.PollMessage{Kind: registry.PollAutoRenew, ExpiresAt: next.ExpiresAt, ActAt: at})
 }
 
-// beginExpiryGrace leaves an expired domain as it is for a while, in which it can be renewed.
-func (r *Context) beginExpiryGrace(tld *registry.TLD, d *registry.Domain, at time.Time) {
-	next := *d
-	next.ExpiryGraceEndsAt = policy.AddDays(at, tld.Policy.ExpiryGraceDays)
-	r.putDomain(d, &next)
-	r.tellOfExpiry(&next)
+// expiryGrace returns until when a name whose term has ended at dueAt can be renewed, and whether that
+// leaves it any time. The policy's days begin at next.
+func (r *Context) expiryGrace(tld *registry.TLD, d *registry.Domain, dueAt, next time.Time) (until time.Time, hasGrace bool) {
+	renewableUntil := r.RenewableUntil(d.TLD, dueAt)
+	weekEnd := r.weekAfterTransfer(d)
+	until = Later(policy.AddDays(Later(next, renewableUntil), tld.Policy.ExpiryGraceDays), weekEnd)
+	return until, tld.Policy.ExpiryGraceDays > 0 || renewableUntil.After(dueAt) || weekEnd.After(dueAt)
 }
 
-// tellOfExpiry tells the sponsor until when it can renew an expired name.
-func (r *Context) tellOfExpiry(d *registry.Domain) {
-	r.notifyDomain(d.Sponsor, d, registry.PollMessage{Kind: registry.PollExpired, ExpiresAt: d.ExpiresAt, ActAt: d.ExpiryGraceEndsAt})
+// beginExpiryGrace leaves an expired domain as it is for a while, in which it can be renewed.
+func (r *Context) beginExpiryGrace(d *registry.Domain, until time.Time) {
+	next := *d
+	next.ExpiryGraceEndsAt = until
+	r.putDomain(d, &next)
+	r.tellOfLastDay(&next)
 }
 
 // expire deletes a domain unless a subject keeps it. Below registry.LevelExpiryAwaitsTransfer that ends
@@ -143,15 +145,4 @@ func (r *Context) expire(tld *registry.TLD, d *registry.Domain, at time.Time) {
 	r.notifyDomain(d.Sponsor, d, registry.PollMessage{
 		Kind: registry.PollRedemption, ExpiresAt: d.ExpiresAt, ActAt: policy.AddDays(at, tld.Policy.RedemptionDays),
 	})
-}
-
-// earnsWeekToRenew reports whether a transfer that fails at that time is the first to do so after the
-// name's last day. Its registrar could not renew it meanwhile.
-func (r *Context) earnsWeekToRenew(d *registry.Domain, at time.Time) bool {
-	tld, found := r.tx.TLD(d.TLD)
-	if !found || !r.Has(registry.LevelWeekAfterTransfer) || d.WeekGivenFor.Equal(d.ExpiresAt) {
-		return false
-	}
-	expiry := ExpiryOf(&r.tx.ReadTx, tld, d)
-	return expiry.Action != ExpiryRenews && (d.ExpiryWaits || !expiry.At.After(at))
 }

@@ -14,8 +14,9 @@ import (
 // here. standstill.go says when a period stands still, and this file extends the period by that
 // time.
 
-// timeToRenew is how long a name can still be renewed if its term ended during a freeze or under a
-// lock. After a freeze that was shorter than this, the name gets only the length of the freeze.
+// timeToRenew is how long a name can still be renewed after a transfer, or if its term ended
+// during a freeze or under a lock. After a freeze that was shorter than this, the name gets only the
+// length of the freeze.
 const timeToRenew = 7 * Day
 
 func Later(a, b time.Time) time.Time {
@@ -166,7 +167,7 @@ func (r *Context) resume(d *registry.Domain) {
 	if (d.ExpiryWaits || isOverdue) && !d.Transfer.IsPending() {
 		d.ExpiryGraceEndsAt = r.now.Add(timeToRenew)
 		d.ExpiryWaits = false
-		r.tellOfExpiry(d)
+		r.tellOfLastDay(d)
 	}
 }
 

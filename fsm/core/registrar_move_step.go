@@ -154,21 +154,23 @@ func (r *Context) moveDomain(move *store.RegistrarMove, d *registry.Domain) bool
 		return true
 	}
 	transfer := r.handedOver(d, move.To)
-	next := r.changeSponsor(d, move.To, r.now, func(next *registry.Domain) {
-		next.Transfer = transfer
-		if d.Transfer.IsPending() {
-			request := *d.Transfer
+	r.changeSponsor(d, move.To, r.now, func(next *registry.Domain) {
+		if next.Transfer.IsPending() {
+			request := *next.Transfer
 			request.Losing = move.To
 			next.Transfer = &request
+		} else {
+			next.Transfer = transfer
 		}
 		next.Orgs = r.orgsOf(d.Orgs, move.To)
 		replaceContacts(next, func(id registry.ContactID) registry.ContactID { return r.movedContact(move, id) })
 		r.takeContacts(tld, next, r.ownContactFor)
+	}, func(next *registry.Domain) {
+		r.notifyTransfer(next, transfer)
+		if next.Transfer.IsPending() {
+			r.notifyDomain(move.To, next, registry.PollMessage{Kind: registry.PollTransfer, Transfer: next.Transfer})
+		}
 	})
-	r.notifyTransfer(next, transfer)
-	if next.Transfer.IsPending() {
-		r.notifyDomain(move.To, next, registry.PollMessage{Kind: registry.PollTransfer, Transfer: next.Transfer})
-	}
 	return true
 }
 

@@ -90,7 +90,7 @@ func (r *Context) removeDomain(name registry.DomainName) bool {
 		return false
 	}
 	if d.Transfer.IsPending() {
-		d = r.failTransfer(d, registry.TransferServerCancelled, r.now, false)
+		d = r.failTransfer(d, registry.TransferServerCancelled, r.now, leaveNoWeek)
 	}
 	if d.Pending != nil {
 		d = r.closeRequest(d, registry.ProposalVoid, registry.CodeObjectDoesNotExist)

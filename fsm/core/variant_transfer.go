@@ -124,7 +124,7 @@ func (r *Context) takeVariantsAlong(tld *registry.TLD, moved *registry.Domain, v
 		transfer := r.handedOver(variant, moved.Sponsor)
 		transfer.RequestedAt = moved.Transfer.RequestedAt
 		transfer.ActAt = at
-		r.notifyTransfer(r.changeSponsor(variant, moved.Sponsor, at, func(next *registry.Domain) {
+		r.changeSponsor(variant, moved.Sponsor, at, func(next *registry.Domain) {
 			next.Transfer = transfer
 			next.Orgs = nil
 			if moved.Registrant != "" { // If the transfer copied the registrant, the variant gets the same copy.
@@ -132,7 +132,7 @@ func (r *Context) takeVariantsAlong(tld *registry.TLD, moved *registry.Domain, v
 			}
 			r.takeContacts(tld, next, own)
 			r.takeAutoRenewals(tld, next, at)
-		}), transfer)
+		}, func(next *registry.Domain) { r.notifyTransfer(next, transfer) })
 	}
 }
 

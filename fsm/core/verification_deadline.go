@@ -140,8 +140,13 @@ func (r *Context) setDeadline(old, next *registry.Domain, v *registry.Verificati
 	if v != nil {
 		r.tellHolderOfEvent(next, registry.NoticeVerification, registry.NoticeEvent{})
 	}
-	r.NotifyState(next.Sponsor, registry.KindDomain, next.ROID, string(next.Name), registry.Change{
-		State: registry.ChangeAfter, Operation: registry.ChangeUpdate, Cause: registry.CauseVerification, Deadline: v,
+	r.tellSponsorOfDeadline(next)
+}
+
+// tellSponsorOfDeadline tells a name's registrar of its deadline for verification, or that it has none any more.
+func (r *Context) tellSponsorOfDeadline(d *registry.Domain) {
+	r.NotifyState(d.Sponsor, registry.KindDomain, d.ROID, string(d.Name), registry.Change{
+		State: registry.ChangeAfter, Operation: registry.ChangeUpdate, Cause: registry.CauseVerification, Deadline: d.Verification,
 	})
 }
 

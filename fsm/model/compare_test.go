@@ -102,6 +102,8 @@ func messageText(m *registry.PollMessage) string {
 		return head("auto-renewal") + " " + times
 	case registry.PollExpired:
 		return head("expired") + " " + times
+	case registry.PollExpiryNotice:
+		return head("expiry notice") + " " + times
 	case registry.PollRedemption:
 		return head("redemption") + " " + times
 	case registry.PollPurge:

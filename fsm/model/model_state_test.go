@@ -109,6 +109,7 @@ type Domain struct {
 	ExpiryGraceEndsAt               time.Time     // of an expired name that can still be renewed
 	ExpiryWaits                     bool          // for the end of a transfer
 	WeekGivenFor                    time.Time     // the term in which a transfer has failed after the last day
+	WeekEndsAt                      time.Time     // a week after its last transfer ended
 	RedemptionLeft                  time.Duration // when the restore was requested
 	RestoreRenews                   bool          // it had expired by then
 	RestoredExpiredAt               time.Time     // the grace period of its automatic renewal begins then

@@ -136,8 +136,8 @@ func (m *Model) happen(d *Domain) {
 		graceFrom := slices.MaxFunc([]time.Time{at, d.RestoredExpiredAt}, time.Time.Compare)
 		d.Graces = append(m.running(d.Graces, at), Grace{Kind: "autoRenew", Before: before, After: d.ExpiresAt, Charge: row, EndsAt: graceFrom.Add(time.Duration(m.Policy.AutoGraceDays) * 24 * time.Hour)})
 		m.tell(d.Sponsor, "auto-renewal", d.Name, fmt.Sprintf("expires %s act %s", day(d.ExpiresAt), day(at)))
-	case m.Policy.ExpiryGraceDays > 0:
-		d.ExpiryGraceEndsAt = at.Add(time.Duration(m.Policy.ExpiryGraceDays) * 24 * time.Hour)
+	case m.Policy.ExpiryGraceDays > 0 || d.WeekEndsAt.After(at):
+		d.ExpiryGraceEndsAt = slices.MaxFunc([]time.Time{m.lastDayOfPolicy(d), d.WeekEndsAt}, time.Time.Compare)
 		m.tell(d.Sponsor, "expired", d.Name, fmt.Sprintf("expires %s act %s", day(d.ExpiresAt), day(d.ExpiryGraceEndsAt)))
 	default:
 		m.expire(d, at)

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -219,6 +220,7 @@ func (m *Model) moveDomain(d *Domain, status string, at time.Time) {
 		}
 	}
 	d.Transfer = m.ended(&t, status, at, d.Name)
+	m.arrive(d, at)
 	m.moveVariants(d, at)
 }
 
@@ -235,14 +237,55 @@ func (m *Model) keepDomain(d *Domain, status string, at time.Time) {
 	t.ExpiresAt = time.Time{}
 	d.Statuses = without(d.Statuses, "pendingTransfer")
 	d.Transfer = m.ended(&t, status, at, d.Name)
-	if !d.ExpiryWaits {
+	d.WeekEndsAt = at.Add(week)
+	isExpired := d.ExpiryWaits || !d.ExpiryGraceEndsAt.IsZero()
+	if m.Policy.AutoRenew && d.ExpiryGraceEndsAt.IsZero() {
+		d.ExpiryWaits = false
 		return
 	}
-	d.ExpiryGraceEndsAt, d.ExpiryWaits = at, false
-	if !d.WeekGivenFor.Equal(d.ExpiresAt) { // the first failure after its last day leaves a week
+	if d.ExpiryWaits {
+		d.ExpiryGraceEndsAt = at
+	}
+	isLate := !m.lastDayOfPolicy(d).After(at)
+	hasMoreTime := !d.ExpiryWaits && !at.Add(week).After(cmp.Or(d.ExpiryGraceEndsAt, m.lastDayOfPolicy(d)))
+	d.ExpiryWaits = false
+	if hasMoreTime || (isLate && d.WeekGivenFor.Equal(d.ExpiresAt)) { // after the policy's last day, one failure leaves a week
+		return
+	}
+	if isLate {
 		d.WeekGivenFor = d.ExpiresAt
-		d.ExpiryGraceEndsAt = at.Add(7 * 24 * time.Hour)
-		m.tell(d.Sponsor, "expired", d.Name, fmt.Sprintf("expires %s act %s", day(d.ExpiresAt), day(d.ExpiryGraceEndsAt)))
+	}
+	m.leaveWeek(d, isExpired, at)
+}
+
+const week = 7 * 24 * time.Hour
+
+func (m *Model) lastDayOfPolicy(d *Domain) time.Time {
+	return d.ExpiresAt.Add(time.Duration(m.Policy.ExpiryGraceDays) * 24 * time.Hour)
+}
+
+// leaveWeek gives the sponsor at least a week to renew, and tells it the day.
+func (m *Model) leaveWeek(d *Domain, isExpired bool, at time.Time) {
+	if !isExpired {
+		m.tell(d.Sponsor, "expiry notice", d.Name, fmt.Sprintf("expires %s act %s", day(d.ExpiresAt), day(at.Add(week))))
+		return
+	}
+	d.ExpiryGraceEndsAt = slices.MaxFunc([]time.Time{d.ExpiryGraceEndsAt, at.Add(week)}, time.Time.Compare)
+	m.tell(d.Sponsor, "expired", d.Name, fmt.Sprintf("expires %s act %s", day(d.ExpiresAt), day(d.ExpiryGraceEndsAt)))
+}
+
+// arrive decides the expiry of a name that has come to another registrar.
+func (m *Model) arrive(d *Domain, at time.Time) {
+	isExpired := d.ExpiryWaits || !d.ExpiryGraceEndsAt.IsZero()
+	d.ExpiryWaits = false
+	d.WeekGivenFor = time.Time{}
+	d.WeekEndsAt = at.Add(week)
+	switch {
+	case m.Policy.AutoRenew:
+		d.ExpiryGraceEndsAt = time.Time{}
+		d.RestoredExpiredAt = at
+	case d.Phase == "" && (isExpired || d.WeekEndsAt.After(m.lastDayOfPolicy(d))):
+		m.leaveWeek(d, isExpired, at)
 	}
 }
 

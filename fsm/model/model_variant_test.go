@@ -93,5 +93,6 @@ func (m *Model) moveVariants(d *Domain, at time.Time) {
 			}
 		}
 		v.Transfer = m.ended(t, "serverApproved", at, v.Name)
+		m.arrive(v, at)
 	}
 }

@@ -67,9 +67,11 @@ func (b breach) isOfWholeState() bool { return b.isInEnding || !strings.Contains
 // books are what registrars and auditors could have written down themselves: what was asked for,
 // agreed to and paid. They follow from the commands and policies, never from how those are applied.
 type books struct {
-	names   map[registry.ROID]*registration
-	applied map[string]*registration // by the identifier of the application
-	charges map[uint64]*charge       // by row of the ledger
+	// arrivals, if set, counts the names that have changed their registrar at their end, by the way.
+	arrivals map[string]int
+	names    map[registry.ROID]*registration
+	applied  map[string]*registration // by the identifier of the application
+	charges  map[uint64]*charge       // by row of the ledger
 	// returns has the hosts that an operator gives back, and the registration that was meant.
 	returns map[registry.ROID]registry.ROID
 	moves   []move
@@ -136,6 +138,7 @@ type registration struct {
 	// cameExpired is set while it is deleted as an import brought it, if it had expired by then.
 	cameExpired bool
 	failed      failedTransfer
+	week        weekToRenew
 	// paidRestore is the request whose restore was paid in full when a person last acted.
 	paidRestore string
 	// retryBy is when the manual promises the next try of a paid restore that a freeze or a suspension has delayed.
@@ -250,6 +253,7 @@ func (b *books) judge(e *event) {
 	b.secrets(e)
 	for _, t := range e.touched {
 		b.expiry(e, &t)
+		b.week(e, &t)
 		b.terms(e, &t)
 		if t.next == nil {
 			delete(b.names, t.old.ROID)

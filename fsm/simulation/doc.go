@@ -36,7 +36,8 @@
 // registrants who use the site (hostile_test.go, control_test.go, warnings_test.go).
 //
 // TestLastDays has worlds in which transfers, statuses and payments meet the ends of names
-// (last_days_test.go). expiry_test.go has the checks, which hold in all worlds.
+// (last_days_test.go). expiry_test.go has the checks, which hold in all worlds. In those of
+// TestMovesAtTheLastDays, such names change their registrar in every way (week_test.go).
 //
 // In every second world, contacts are persons whose values have a marker, and free text quotes them.
 // The bytes of the store are searched for the markers before and after erasures (persons_test.go).

@@ -21,7 +21,8 @@ const (
 	paidNames invariant = "paid names"
 )
 
-// failedTransfer is the first that failed after the last day of a term.
+// failedTransfer is the first that failed after the last day of a term. From registry.LevelWeekToRenew on,
+// week_test.go has the rule.
 type failedTransfer struct{ term, at time.Time }
 
 func (e *event) keepsNames() bool { return e.tx.FeatureLevel() >= registry.LevelOwnNamesRenew }
@@ -56,7 +57,7 @@ func (b *books) expiry(e *event, t *touch) {
 		b.require(e, !e.hasNobodyToAsk(t.old), expiries, "%s was deleted, and nobody could be asked to pay", t.old.Name)
 		hadItsWeek := !r.failed.term.Equal(t.old.ExpiresAt) || !e.is.now.Before(r.failed.at.Add(7*day))
 		b.require(e, hadItsWeek, expiries, "%s was deleted within a week of its failed transfer", t.old.Name)
-	case isAskedFor(t.old) && !isAskedFor(t.next) && isLiving(t.next) && t.old.Sponsor == t.next.Sponsor:
+	case isAskedFor(t.old) && !isAskedFor(t.next) && isLiving(t.next) && t.old.Sponsor == t.next.Sponsor && !e.leavesWeeks():
 		b.noteFailedTransfer(e, r, t)
 	case e.verb == "tick" && e.hasNobodyToAsk(t.next) && isLiving(t.next) && t.next.ExpiryGraceEndsAt.After(t.old.ExpiryGraceEndsAt):
 		isListed := slices.ContainsFunc(fsmhouse.NamesWithoutHolder(e.tx, math.MaxInt), func(d *registry.Domain) bool {

@@ -103,8 +103,10 @@ func (b *books) periods(e *event, t *touch) {
 		r.periods[toRenew].runs = false
 	}
 	standsStill := e.is.isCaseLocked(d.Name) || e.is.isTimeStopped(d.TLD)
-	isFirstFailure := e.keepsNames() && t.old != nil && isAskedFor(t.old) && !isAskedFor(d) && !r.failed.term.Equal(d.ExpiresAt)
-	if allowed("standstill after a waiting expiry", t.old != nil && t.old.ExpiryWaits && !d.ExpiryWaits && standsStill) || isFirstFailure ||
+	isFirstFailure := e.keepsNames() && t.old != nil && isAskedFor(t.old) && !isAskedFor(d) &&
+		!r.failed.term.Equal(d.ExpiresAt) && !r.week.lateTerm.Equal(d.ExpiresAt)
+	isAfterMove := e.leavesWeeks() && t.effects.has(sponsor)
+	if allowed("standstill after a waiting expiry", t.old != nil && t.old.ExpiryWaits && !d.ExpiryWaits && standsStill) || isFirstFailure || isAfterMove ||
 		allowed("renewed name is billed anew", t.effects.has(term) && e.is.isHouse(d.Sponsor) && policy.DirectEnabled) {
 		r.periods[toRenew].most = max(0, r.periods[toRenew].most)
 	}
