@@ -156,6 +156,11 @@ func ValuesOfTerms(terms []PersonalTerm) *PersonalValues {
 	return p
 }
 
+// Covers reports whether p looks for all that other looks for. Share must not have been called on either.
+func (p *PersonalValues) Covers(other *PersonalValues) bool {
+	return !slices.ContainsFunc(other.terms, func(term searchTerm) bool { return !slices.Contains(p.terms, term) })
+}
+
 // Len returns how many terms are looked for.
 func (p *PersonalValues) Len() int { return len(p.terms) }
 

@@ -39,10 +39,10 @@ func (tx *Tx) BackfillCasesOfNames() {
 	}
 }
 
-// partsOfCasesOf returns the parts to search in the cases about a name. It returns nil for a wide
-// search, which reads all cases anyway.
+// partsOfCasesOf returns the parts to search in the cases about a name. It returns nil for a search
+// that reads all cases anyway.
 func (s *search) partsOfCasesOf(name string) (parts []searchPart) {
-	if s.isWide || s.level < registry.LevelConfirmedErasure {
+	if (s.isWide && !s.isFollower) || s.level < registry.LevelConfirmedErasure {
 		return nil
 	}
 	s.tx.scan(tableCaseOfName.key().str(name), nil, func(id, _ []byte) bool {

@@ -70,12 +70,17 @@ type erasureJob struct {
 	// version that is still to be erased.
 	ordered, from registry.LogPlace
 	search        searchProgress
+	role          searchRole
+	// lastFollower is the number of the last job that shares the search of the tables with this one, or 0.
+	lastFollower uint64
 }
 
 func placeFields(f *fields, p *registry.LogPlace) {
 	number(f, 1, &p.Index)
 	number(f, 2, &p.InEntry)
 }
+
+func logIndexFields(f *fields, index *uint64) { number(f, 1, index) }
 
 func erasureFields(f *fields, e *registry.Erasure) {
 	text(f, 1, &e.ROID)
@@ -109,6 +114,9 @@ func erasureJobFields(f *fields, job *erasureJob) {
 	text(f, 14, &job.search.subject)
 	number(f, 15, &job.search.part)
 	text(f, 16, &job.search.row)
+	messages(f, 17, &job.search.largeEntries, logIndexFields)
+	number(f, 18, &job.role)
+	number(f, 19, &job.lastFollower)
 }
 
 func erasedMarkFields(f *fields, m *erasedMark) {
@@ -190,6 +198,15 @@ func (tx *ReadTx) CountErasures() uint64 { return tx.lastNumber(counterErasures)
 func (tx *ReadTx) IsErasing() bool {
 	_, found := tx.FirstTask(TaskErase)
 	return found
+}
+
+// ErasingSince returns when staff ordered the oldest erasure that has not ended, or zero if all have.
+func (tx *ReadTx) ErasingSince() (at time.Time) {
+	tx.eachLaterJob(0, func(job *erasureJob) bool {
+		at = job.At
+		return false
+	})
+	return at
 }
 
 // IsBeingErased reports whether an erasure has yet to reach versions of the contact.
@@ -296,7 +313,7 @@ func (tx *Tx) ContinueErasures(budget int, proposals RedactProposal) {
 			return // the records of the ordering entry, which have the reason for the erasure, are not written yet
 		}
 		budget -= costScan
-		if !tx.erase(&job, &budget, proposals) {
+		if !tx.erase(&job, &budget, proposals) || !tx.handOver(&job, &budget) {
 			tx.putErasureJob(&job)
 			return
 		}
@@ -322,9 +339,16 @@ func (tx *Tx) erase(job *erasureJob, budget *int, proposals RedactProposal) bool
 			return true
 		}
 		s := tx.newSearch(job.ROID, proposals, budget)
-		s.write, s.values, s.isWide, s.isWhole = tx, tx.valuesToErase(job, versions), job.number != 0, job.IsWhole()
+		s.write, s.values, s.isWide, s.isWhole = tx, tx.valuesToErase(job, versions, budget), job.number != 0, job.IsWhole()
+		searches := s.values.Len() > 0 || s.isWhole
+		if searches && isLast && !tx.findFollowers(job, s.values, budget) {
+			return false
+		}
+		s.ordered = job.ordered
+		s.hasFollowers = job.role == roleLeads && job.lastFollower != 0
+		s.isFollower = job.role == roleFollows
 		s.share(func(registry.ContactID) bool { return false }) // what the person's contacts still have is not erased
-		isComplete := s.values.Len() == 0 && !s.isWhole || s.run(&job.search)
+		isComplete := !searches || s.run(&job.search)
 		*budget -= 2*costScan + len(versions)
 		if !isComplete {
 			return false
@@ -365,41 +389,61 @@ func (tx *ReadTx) versionsToErase(job *erasureJob) (versions []*Version, isLast 
 	return versions, isLast
 }
 
-// valuesToErase returns the values that the job erases from the versions, without those that the
-// contact still has.
-func (tx *ReadTx) valuesToErase(job *erasureJob, versions []*Version) *registry.PersonalValues {
+// valuesToErase returns the values that the job looks for.
+func (tx *ReadTx) valuesToErase(job *erasureJob, versions []*Version, budget *int) *registry.PersonalValues {
+	values := tx.valuesOfVersions(job, versions)
+	read := tx.addValuesOfSameOrder(job, values)
+	if tx.FeatureLevel() >= registry.LevelSharedSearch {
+		*budget -= read
+	}
+	tx.removeValuesThatStay(job, values)
+	return values
+}
+
+// ownValuesToErase returns the values that the job erases from the versions, without those that stay.
+func (tx *ReadTx) ownValuesToErase(job *erasureJob, versions []*Version) *registry.PersonalValues {
+	values := tx.valuesOfVersions(job, versions)
+	tx.removeValuesThatStay(job, values)
+	return values
+}
+
+func (tx *ReadTx) valuesOfVersions(job *erasureJob, versions []*Version) *registry.PersonalValues {
 	values := registry.NewPersonalValues(tx.FeatureLevel())
 	for _, v := range versions {
 		values.Add(v.Contact(), job.FieldsAt(v.Place())...)
 	}
-	tx.addValuesOfSameOrder(job, values)
-	if present, found := tx.Contact(registry.ContactID(versions[0].Key)); found && present.ROID == job.ROID {
-		values.Remove(present)
+	return values
+}
+
+// removeValuesThatStay takes out of values those that the job's contact still has, or had for other people.
+func (tx *ReadTx) removeValuesThatStay(job *erasureJob, values *registry.PersonalValues) {
+	if first := tx.FirstVersionOf(job.ROID); first != nil {
+		if present, found := tx.Contact(registry.ContactID(first.Key)); found && present.ROID == job.ROID {
+			values.Remove(present)
+		}
 	}
 	tx.removeValuesOfNeighbours(&job.Erasure, values)
-	return values
 }
 
 // addValuesOfSameOrder adds the values that the following jobs of the same order will erase. A text
 // may have the person's values from several contacts, and once this job has redacted it, the text
-// no longer says whom it is about.
-func (tx *ReadTx) addValuesOfSameOrder(job *erasureJob, values *registry.PersonalValues) {
+// no longer says whom it is about. It returns the number of rows that it has read.
+func (tx *ReadTx) addValuesOfSameOrder(job *erasureJob, values *registry.PersonalValues) (added int) {
 	if job.number == 0 || tx.FeatureLevel() < registry.LevelConfirmedErasure {
-		return
+		return 0
 	}
-	added := 0
-	tx.scan(taskKey(TaskErase, ""), taskKey(TaskErase, string(uintRow(job.number+1))), func(_, value []byte) bool {
-		next := readValue("erasure under way", value, erasureJobFields)
+	tx.eachLaterJob(job.number, func(next *erasureJob) bool {
 		if !next.At.Equal(job.At) {
 			return false
 		}
-		versions, _ := tx.versionsToErase(&next)
+		versions, _ := tx.versionsToErase(next)
 		for _, v := range versions {
 			values.Add(v.Contact(), next.FieldsAt(v.Place())...)
 		}
 		added += 1 + len(versions)
 		return added < erasedAtOnce
 	})
+	return added
 }
 
 // removeValuesOfNeighbours takes out of values what the person shares with the people whom the

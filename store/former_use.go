@@ -190,8 +190,7 @@ func (tx *ReadTx) RelatedContacts(roid registry.ROID) (related []registry.ROID, 
 	isListed := map[registry.ROID]bool{roid: true}
 	most := MaxRelatedContacts(tx.FeatureLevel())
 	for i := 0; i < len(all) && isComplete; i++ {
-		tx.scan(tableContactCopy.key().str(string(all[i])), nil, func(rest, _ []byte) bool {
-			other := registry.ROID(rest)
+		tx.EachLinkedContact(all[i], func(other registry.ROID) bool {
 			if isListed[other] {
 				return true
 			}
@@ -218,4 +217,10 @@ func (tx *ReadTx) OpenApplicationOf(id registry.ContactID) (open *registry.Appli
 		return !found
 	})
 	return open, found
+}
+
+// EachLinkedContact calls fn for the copies of a contact, and for the contact of which it is a copy,
+// until fn returns false.
+func (tx *ReadTx) EachLinkedContact(roid registry.ROID, fn func(registry.ROID) bool) {
+	tx.scan(tableContactCopy.key().str(string(roid)), nil, func(rest, _ []byte) bool { return fn(registry.ROID(rest)) })
 }

@@ -115,6 +115,15 @@ type search struct {
 	isWide bool
 	// isWhole makes every note about the contact a match, whatever the note says.
 	isWhole bool
+	// hasFollowers is set if the search of the tables also serves later jobs, and isFollower if an
+	// earlier job has searched them (erasure_order.go).
+	hasFollowers, isFollower bool
+	// row is the key of the record that is being searched, if followers can be led to it.
+	row key
+	// ordered is the place of the command that began the erasure, or zero.
+	ordered registry.LogPlace
+	// largeEntries are those of searchProgress.
+	largeEntries []uint64
 	// closed is set in the search for the texts that a case has kept from an erasure until it
 	// closed.
 	closed    *closedCase
@@ -145,6 +154,12 @@ func (tx *ReadTx) newSearch(roid registry.ROID, proposals RedactProposal, budget
 type searchProgress struct {
 	stage, part  uint8
 	subject, row string
+	// largeEntries are the log entries with many changes that have been searched.
+	largeEntries []uint64
+}
+
+func (p *searchProgress) hasBegun() bool {
+	return p.stage != 0 || p.part != 0 || p.subject != "" || p.row != ""
 }
 
 // The stages of a search, named after where their subjects come from. A name that stops using the
@@ -211,6 +226,8 @@ func eachOnce(fn func(*Quote) bool) func(*Quote) bool {
 // run continues the search from p until the budget is used up, and reports whether the search is
 // complete.
 func (s *search) run(p *searchProgress) bool {
+	s.largeEntries = p.largeEntries
+	defer func() { p.largeEntries = s.largeEntries }()
 	for ; p.stage < stageEnd; p.stage, p.subject = p.stage+1, "" {
 		for {
 			if *s.budget <= 0 {
@@ -270,6 +287,7 @@ func (s *search) subjectFrom(stage uint8, from string) (at string, parts []searc
 			}
 			return s.partsOfObject(use.Name, use.ROID)
 		})
+	case s.isFollower: // the further stages are the same for all jobs
 	case stage == stageCases && s.isWide:
 		first(tableCase.key(), func(rest, value []byte) []searchPart { return s.partsOfCase(decodeCase(string(rest), value)) })
 	case stage == stageTables && s.isWide && from == "":
@@ -296,6 +314,9 @@ func (s *search) partsOfObject(name string, roid registry.ROID) []searchPart {
 	}
 	if lower := unicode15.Lower(name); lower != name {
 		parts = append(parts, s.rows(tableNote.key().str(lower), s.note))
+	}
+	if s.isFollower {
+		parts = append(parts, s.rows(passedOnPrefix(name), s.passedOn))
 	}
 	return append(parts, s.partsOfCasesOf(name)...)
 }
@@ -380,6 +401,7 @@ func (s *search) takes(r *Redaction, q Quote, isAbout func() bool) bool {
 		(s.isWide || s.level >= registry.LevelConfirmedErasure && isAbout() && !s.isOfLaterRegistration(&q) && !s.isOfOtherHolder(&q))
 	if id := s.openCaseOf(q.cause); id != "" && (isIdentified || isRelated()) {
 		s.keepFor(id, r.texts)
+		s.passOn(q.Subject)
 		return false
 	}
 	caseID := ""
@@ -391,6 +413,7 @@ func (s *search) takes(r *Redaction, q Quote, isAbout func() bool) bool {
 		if caseID != "" {
 			s.keepFor(caseID, r.texts)
 		}
+		s.passOn(q.Subject)
 		return false
 	}
 	if s.write == nil {

@@ -128,8 +128,12 @@ func (s *search) creditNote(_ key, value []byte) {
 	note := decodeInvoice(value)
 	r := s.redaction()
 	r.Words(&note.Text)
-	if sale := note.Direct; sale != nil && sale.Customer != "" && sale.Customer == s.roid {
-		r.texts = append(r.texts, strings.Join(slices.Concat([]string{sale.Buyer.Name}, sale.Buyer.Street, []string{sale.Buyer.PostalCode, sale.Buyer.City}), ", "))
+	sale := note.Direct
+	if sale != nil && s.hasFollowers && s.values.Redact(buyerText(sale)) != buyerText(sale) {
+		s.passOn(string(sale.Customer))
+	}
+	if sale != nil && sale.Customer != "" && sale.Customer == s.roid {
+		r.texts = append(r.texts, buyerText(sale))
 		if s.takes(r, Quote{Kind: QuoteBooking, Subject: note.Number, At: note.IssuedAt}, func() bool { return true }) {
 			s.leave(LeftInInvoice, note.Number)
 		}
@@ -138,6 +142,10 @@ func (s *search) creditNote(_ key, value []byte) {
 	if s.takes(r, Quote{Kind: QuoteBooking, Subject: string(note.Registrar), At: note.IssuedAt}, neverRelated) {
 		s.leave(LeftInInvoice, note.Number)
 	}
+}
+
+func buyerText(sale *DirectSale) string {
+	return strings.Join(slices.Concat([]string{sale.Buyer.Name}, sale.Buyer.Street, []string{sale.Buyer.PostalCode, sale.Buyer.City}), ", ")
 }
 
 // waitingPayment searches a bank payment that waits for staff, but does not change it. Staff need

@@ -50,6 +50,7 @@ func keptTextsJobFields(f *fields, job *keptTextsJob) {
 	text(f, 4, &job.search.subject)
 	number(f, 5, &job.search.part)
 	text(f, 6, &job.search.row)
+	messages(f, 7, &job.search.largeEntries, logIndexFields)
 }
 
 // closedCase limits a search to what a case may have kept.

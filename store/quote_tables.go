@@ -1,6 +1,10 @@
 package store
 
-import "cadastre/registry"
+import (
+	"slices"
+
+	"cadastre/registry"
+)
 
 // textTables are the tables with free text that no index leads to from a contact. An erasure that
 // staff orders reads all of their rows. A search in progress stores its place in this list, so new
@@ -37,7 +41,11 @@ func (s *search) partsOfTables() (parts []searchPart) {
 		case t.table == tablePostings: // too long to be read whole
 			parts = append(parts, s.unindexedPostings)
 		default:
-			parts = append(parts, s.rows(t.table.key(), func(k key, value []byte) { t.search(s, k, value) }))
+			parts = append(parts, s.rows(t.table.key(), func(k key, value []byte) {
+				s.row = k
+				t.search(s, k, value)
+				s.row = nil
+			}))
 		}
 	}
 	return parts
@@ -53,6 +61,9 @@ func (s *search) note(k key, value []byte) {
 		note.Text = registry.ErasedText
 	} else {
 		r.Words(&note.Text)
+	}
+	if note.Name != registry.ContactID(note.Name).Key() { // a follower looks only under its id in lower case
+		s.passOn(note.Name)
 	}
 	if s.takes(r, Quote{Kind: QuoteNote, Subject: note.Name, At: note.At, By: note.By}, s.about(note.Name)) {
 		s.write.set(k, writeRow(&note, noteFields))
@@ -165,9 +176,20 @@ func (s *search) indexedReasons(k key, _ []byte) { s.reasons(decodeUint("reason"
 // reasons searches what a log entry recorded beside its versions, such as the decision on a
 // proposal.
 func (s *search) reasons(index uint64) {
+	if !slices.Contains(s.largeEntries, index) {
+		s.entry(index)
+	}
+}
+
+// entry is reasons, even if the entry has been searched before.
+func (s *search) entry(index uint64) {
 	k := tableChanges.key().uint(index)
 	entry := s.tx.changesOfEntry(index)
 	*s.budget -= costScan + len(entry.changes)
+	s.rememberEntry(index, len(entry.changes))
+	defer func(outer key) { s.row = outer }(s.row)
+	s.row = k
+	isChanged := false
 	for i := range entry.changes {
 		c, r := entry.changes[i], s.redaction()
 		if r.HasLevel(registry.LevelAllTexts) {
@@ -178,10 +200,17 @@ func (s *search) reasons(index uint64) {
 			continue
 		}
 		subject := s.subjectOf(&c, entry.changes)
-		if s.takes(r, Quote{Kind: QuoteReason, Subject: subject, At: entry.at, By: c.Actor, Case: s.caseOfProposal(c.Proposal), cause: &c.Cause}, s.about(subject)) {
-			entry.changes[i] = c
-			s.write.set(k, writeRow(&entry, entryChangesFields))
+		isAbout := s.about(subject)
+		if s.hasFollowers && s.ordered == (registry.LogPlace{Index: index, InEntry: c.InEntry}) {
+			isAbout = func() bool { return true } // the order itself, which each follower would have to read again
 		}
+		if s.takes(r, Quote{Kind: QuoteReason, Subject: subject, At: entry.at, By: c.Actor, Case: s.caseOfProposal(c.Proposal), cause: &c.Cause}, isAbout) {
+			entry.changes[i] = c
+			isChanged = true
+		}
+	}
+	if isChanged {
+		s.write.set(k, writeRow(&entry, entryChangesFields))
 	}
 }
 

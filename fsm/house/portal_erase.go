@@ -46,20 +46,47 @@ func requestsToErase(
 	return RequestsOf(ctx.Read(), id, roid, address)
 }
 
-// EraseOrigin implements privacy.SiteRequests. If the site has made a contact that is erased entirely, and the
-// request that made the contact is gone, it calls erase with a stand-in for that request.
+// noteOrigin records that a request has led to a contact, so that the contact's erasure reaches the request in
+// backups too.
+func noteOrigin(ctx *core.Context, id registry.ContactID, request *registry.PortalRequest) {
+	if contact, found := ctx.Tx().Contact(id); found && ctx.Has(registry.LevelContactOrigins) {
+		ctx.Tx().NoteContactOrigin(contact.ROID, request.ID)
+	}
+}
+
+// eraseForgotten calls erase with a stand-in for a request that the site has forgotten.
+func eraseForgotten(ctx *core.Context, id string, erase func(*registry.PortalRequest)) {
+	if _, exists := ctx.Tx().PortalRequest(id); !exists {
+		erase(&registry.PortalRequest{ID: id, CreatedAt: ctx.Tx().LeaderNow()})
+	}
+}
+
+// EraseOriginsOf implements privacy.SiteRequests, for the requests that noteOrigin has recorded.
+func (Customers) EraseOriginsOf(ctx *core.Context, e *registry.Erasure, erase func(*registry.PortalRequest)) {
+	for _, origin := range ctx.Tx().ContactOrigins(e.ROID) {
+		if slices.Contains(e.FieldsAt(origin.Place), registry.AllFields) {
+			eraseForgotten(ctx, origin.Request, erase)
+		}
+	}
+}
+
+// EraseOrigin implements privacy.SiteRequests, for a contact that the site has made below
+// registry.LevelContactOrigins, or that a deposit has brought.
 func (Customers) EraseOrigin(ctx *core.Context, planned *privacy.PlannedErasure, erase func(*registry.PortalRequest)) {
 	id, hasPrefix := strings.CutPrefix(planned.ID.Key(), siteContactPrefix)
+	if ctx.Has(registry.LevelContactOrigins) {
+		id, _, _ = strings.Cut(id, "-") // holderContact adds a number to an id that is taken
+	}
 	id = unicode15.Upper(id)
 	isFromSite := hasPrefix && registry.IsRequestID(id)
-	if !isFromSite || planned.Extent != privacy.ErasesAll || !ctx.Has(registry.LevelListedErasures) {
+	isRecorded := slices.ContainsFunc(ctx.Tx().ContactOrigins(planned.ROID), func(o store.ContactOrigin) bool { return o.Request == id })
+	if !isFromSite || isRecorded || !ctx.Has(registry.LevelListedErasures) {
 		return
 	}
 	house, hasHouse := ctx.Tx().HouseRegistrar()
 	first := ctx.Tx().FirstVersionOf(planned.ROID)
-	_, exists := ctx.Tx().PortalRequest(id)
-	if !exists && hasHouse && first != nil && first.Contact().Sponsor == house.ID {
-		erase(&registry.PortalRequest{ID: id, CreatedAt: ctx.Tx().LeaderNow()})
+	if hasHouse && first != nil && first.Contact().Sponsor == house.ID {
+		eraseForgotten(ctx, id, erase)
 	}
 }
 

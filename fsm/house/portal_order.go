@@ -88,6 +88,7 @@ func holderContact(
 ) (registry.ContactID, error) {
 	if id := reusableContact(ctx, request, h); id != "" {
 		recordTerms(ctx, id, h.Terms)
+		noteOrigin(ctx, id, request)
 		return id, nil
 	}
 	id := registry.ContactID(siteContactPrefix + unicode15.Lower(request.ID))
@@ -111,6 +112,7 @@ func holderContact(
 	}
 	_, err := ctx.Order(&fsmpb.Command{Body: &fsmpb.Command_ContactCreate{ContactCreate: create}}, paid)
 	recordTerms(ctx, id, h.Terms)
+	noteOrigin(ctx, id, request)
 	return id, err
 }
 

@@ -70,12 +70,15 @@ func contactErase(ctx *core.Context, site SiteRequests, c *fsmpb.ContactErase) (
 				e.Fields[0].Before = ctx.Tx().Place()
 			}
 			ctx.Tx().BeginErasure(&e, ctx.Actor().GetId())
+			site.EraseOriginsOf(ctx, &e, erase)
 			if e.IsOfSomeVersions() {
 				site.EraseOfVersions(ctx, &e, erase)
 			}
 		}
-		if planned.Extent == ErasesAll || planned.Extent == ErasesFormer {
+		if planned.Extent == ErasesAll {
 			site.EraseOrigin(ctx, &planned, erase)
+		}
+		if planned.Extent == ErasesAll || planned.Extent == ErasesFormer {
 			site.EraseOfContact(ctx, planned.ROID, erase)
 		}
 	}

@@ -56,13 +56,14 @@ func PlanErasure(tx *store.ReadTx, c *fsmpb.ContactErase) (plan []PlannedErasure
 	if len(c.GetContacts()) == 0 {
 		return planUnlisted(tx, c, named)
 	}
+	isListed := map[registry.ROID]bool{}
 	for i, confirmed := range c.GetContacts() {
 		roid := registry.ROID(confirmed.GetRoid())
 		last := tx.LastVersionOf(roid)
-		if last == nil || last.Kind != registry.KindContact || i == 0 && roid != named ||
-			slices.ContainsFunc(plan, func(p PlannedErasure) bool { return p.ROID == roid }) {
+		if last == nil || last.Kind != registry.KindContact || (i == 0 && roid != named) || isListed[roid] {
 			return nil, core.Refuse(registry.CodeParameterPolicy, "contacts", string(roid), "list each contact once by its ROID, beginning with the one that is named")
 		}
+		isListed[roid] = true
 		if last.Index != confirmed.GetLastIndex() {
 			return nil, core.Refuse(registry.CodeConflict, "id", c.GetId(), "the contact %s has changed since the erasure was planned: order it again", last.Key)
 		}
@@ -77,6 +78,13 @@ func PlanErasure(tx *store.ReadTx, c *fsmpb.ContactErase) (plan []PlannedErasure
 		plan = append(plan, planned)
 	}
 	return plan, nil
+}
+
+// PlanNothing returns the plan for a related contact that an erasure leaves alone.
+func PlanNothing(tx *store.ReadTx, roid registry.ROID) PlannedErasure {
+	planned, _ := planErasureOf(tx, roid, false)
+	planned.limitToConfirmed(tx, &fsmpb.ConfirmedContact{})
+	return planned
 }
 
 // limitToConfirmed reduces the plan to the versions that staff have confirmed as the person's.

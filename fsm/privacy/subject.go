@@ -37,6 +37,9 @@ type SiteRequests interface {
 	// EraseOfVersions finds the requests of one person, for a contact that has stood for several
 	// people.
 	EraseOfVersions(ctx *core.Context, e *registry.Erasure, erase func(*registry.PortalRequest))
-	// EraseOrigin finds the application from which a contact was made, if only backups still have it.
+	// EraseOriginsOf finds the recorded requests that have led to the erased versions of a contact,
+	// if only backups still have them.
+	EraseOriginsOf(ctx *core.Context, e *registry.Erasure, erase func(*registry.PortalRequest))
+	// EraseOrigin finds such a request by the id of a contact that is erased entirely.
 	EraseOrigin(ctx *core.Context, planned *PlannedErasure, erase func(*registry.PortalRequest))
 }

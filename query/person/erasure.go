@@ -17,9 +17,13 @@ import (
 type Erasure struct {
 	// Command lists the contacts and versions, if the feature level allows that.
 	Command *fsmpb.ContactErase
-	// Contacts is the plan for each contact. The contact that staff have named comes first.
+	// Contacts is the plan for each contact. The contact that staff have named comes first, and those
+	// that the command need not list come last.
 	Contacts []privacy.PlannedErasure
 }
+
+// maxListedStrangers keeps a plan readable if the person's contact came from one that thousands share.
+const maxListedStrangers = 20
 
 // candidate is a contact that may have versions that describe the person who is to be erased.
 type candidate struct {
@@ -31,7 +35,9 @@ type candidate struct {
 	// isKept is set if staff have left the contact out of the erasure. isChosen is set if they have
 	// said which of its versions to erase.
 	isKept, isChosen bool
-	remark           string
+	// isDone is set for a contact that is erased already, and only leads to further copies.
+	isDone bool
+	remark string
 }
 
 // SuggestErasure plans the erasure of a person from the contact that asked names and from the
@@ -55,19 +61,24 @@ func SuggestErasure(tx *store.ReadTx, asked *fsmpb.ContactErase, take []string) 
 		plan, err := privacy.PlanErasure(tx, asked)
 		return &Erasure{Command: command, Contacts: plan}, err
 	}
-	all, err := candidatesOf(tx, named, asked.GetKeep(), take)
+	f, err := familyOf(tx, named, asked.GetKeep(), take)
 	if err != nil {
 		return nil, err
 	}
-	person := recognise(tx, all, asked.GetFormer())
+	f.recognise(asked.GetFormer())
+	all, err := f.candidates()
+	if err != nil {
+		return nil, err
+	}
 	for i, c := range all {
-		command.Contacts = append(command.Contacts, c.confirmed(tx, person, i == 0, asked.GetFormer()))
+		command.Contacts = append(command.Contacts, c.confirmed(tx, f.person, i == 0, asked.GetFormer()))
 	}
 	plan, err := privacy.PlanErasure(tx, command)
 	for i := range plan {
 		plan[i].IsKept, plan[i].Remark = all[i].isKept, all[i].remark
 	}
 	if err == nil {
+		plan = append(plan, f.untouched()...)
 		err = privacy.RequireSomethingToErase(asked.GetId(), plan)
 	}
 	return &Erasure{Command: command, Contacts: plan}, err
@@ -76,26 +87,10 @@ func SuggestErasure(tx *store.ReadTx, asked *fsmpb.ContactErase, take []string) 
 // choice matches an entry of SuggestErasure's take that has version numbers.
 var choice = regexp.MustCompile(`^(.+):(\d{1,9})(?:-(\d{1,9}))?$`)
 
-// candidatesOf returns the named contact, the contacts that staff have added with take, and the
-// copies and originals of all these. The named contact comes first.
-func candidatesOf(tx *store.ReadTx, named registry.ROID, keep, take []string) (all []*candidate, err error) {
-	var roids []registry.ROID
-	hasAllCopies := true
-	most := store.MaxRelatedContacts(tx.FeatureLevel())
-	add := func(roid registry.ROID) *candidate {
-		related, isComplete := tx.RelatedContacts(roid)
-		hasAllCopies = hasAllCopies && isComplete
-		for i, other := range append([]registry.ROID{roid}, related...) {
-			if !slices.Contains(roids, other) && (i == 0 || !tx.IsErased(other)) {
-				c := &candidate{roid: other}
-				c.versions, c.isComplete = privacy.LatestVersions(tx, other)
-				roids = append(roids, other)
-				all = append(all, c)
-			}
-		}
-		return all[slices.Index(roids, roid)]
-	}
-	add(named)
+// familyOf returns the family of the named contact and of the contacts that staff have added with take.
+func familyOf(tx *store.ReadTx, named registry.ROID, keep, take []string) (*family, error) {
+	f := newFamily(tx)
+	f.add(named)
 	for _, text := range take {
 		parts := choice.FindStringSubmatch(text)
 		if parts == nil {
@@ -103,35 +98,73 @@ func candidatesOf(tx *store.ReadTx, named registry.ROID, keep, take []string) (a
 		}
 		roid, err := privacy.FindContact(tx, "take", parts[1])
 		if err == nil {
-			err = add(roid).choose(text, parts[2], parts[3])
+			err = f.add(roid).choose(text, parts[2], parts[3])
 		}
 		if err != nil {
 			return nil, err
 		}
-		if len(all) > 1+most {
+		if f.room < 0 {
 			break
 		}
 	}
-	if len(all) > 1+most || !hasAllCopies {
-		return nil, core.Refuse(registry.CodeParameterPolicy, "id", string(named),
-			"the contact has more than %d copies and further contacts, which is more than one erasure covers: set a retention period instead", most)
-	}
-	related, _ := tx.RelatedContacts(named) // keep may also name a related contact that is already erased
-	kept, err := privacy.ContactsToKeep(tx, slices.Concat(roids[1:], related), keep)
+	kept, err := privacy.ContactsToKeep(tx, f.all[1:], keep)
 	if err != nil {
 		return nil, err
 	}
-	for _, c := range all {
-		if c.isKept = slices.Contains(kept, c.roid); c.isKept && c.isChosen {
-			return nil, core.Refuse(registry.CodeParameterPolicy, "keep", string(c.roid), "the contact is both taken and left out: choose one")
+	for _, roid := range kept {
+		if f.member[roid] != nil { // so far, the members are the named contact and those of take
+			return nil, core.Refuse(registry.CodeParameterPolicy, "keep", string(roid), "the contact is both taken and left out: choose one")
 		}
-		if !c.isComplete && !c.isKept && !c.isChosen && c.roid != named {
+		f.kept[roid] = true
+	}
+	return f, nil
+}
+
+// candidates returns the members that the command has to list, or why one command cannot cover them.
+func (f *family) candidates() (all []*candidate, err error) {
+	if f.room < 0 {
+		return nil, core.Refuse(registry.CodeParameterPolicy, "id", string(f.all[0]),
+			"the person has more than %d copies and further contacts, which is more than one erasure covers: set a retention period instead",
+			store.MaxRelatedContacts(f.tx.FeatureLevel()))
+	}
+	for i, c := range f.members {
+		if c.isDone {
+			continue
+		}
+		if !c.isComplete && !c.isKept && !c.isChosen && i > 0 {
 			return nil, core.Refuse(registry.CodeParameterPolicy, "keep", string(c.roid),
 				"this related contact has more than %d versions, which is more than one erasure compares: leave it out with --keep, or take it whole with --take",
 				len(c.versions))
 		}
+		all = append(all, c)
 	}
 	return all, nil
+}
+
+// untouched returns the plan for the other contacts of the family: all that staff have left out, and the
+// first of the rest, beginning with those that staff may want to take.
+func (f *family) untouched() (plan []privacy.PlannedErasure) {
+	others := slices.DeleteFunc(slices.Clone(f.all), func(roid registry.ROID) bool { return f.member[roid] != nil })
+	listed := 0
+	for _, wantsNamesakes := range []bool{true, false} {
+		for _, roid := range others {
+			remark, isNamesake := f.namesakes[roid]
+			if isNamesake != wantsNamesakes || (!f.kept[roid] && (listed == maxListedStrangers || f.tx.IsErased(roid))) {
+				continue
+			}
+			planned := privacy.PlanNothing(f.tx, roid)
+			planned.IsKept = f.kept[roid]
+			if !planned.IsKept {
+				planned.Remark = remark
+				listed++
+			}
+			if more := len(f.namesakes) - listed; !planned.IsKept && listed == maxListedStrangers && more > 0 {
+				planned.Remark += fmt.Sprintf("; up to %d more have this name: see cadastre search", more)
+			}
+			plan = append(plan, planned)
+		}
+	}
+	return plan
 }
 
 // choose marks the versions with the numbers from first to last as the person's own, or all
@@ -187,31 +220,34 @@ func (c *candidate) doubtAboutChoice() string {
 	return "your choice may have two people: " + privacy.NameVersions(numbers) + " and the later ones do not look alike"
 }
 
-// recognise marks the versions of all candidates that describe the person, and returns what is
-// known of the person. Each marked version adds traits by which more versions may be recognised, so
-// it repeats until it finds no more.
-func recognise(tx *store.ReadTx, all []*candidate, onlyFormer bool) *Person {
-	person := &Person{}
-	named := all[0]
-	if !named.isChosen && len(named.versions) > 0 && !tx.IsErased(named.roid) {
+// recognise finds the members, and marks their versions that describe the person. Each marked version
+// adds traits by which more versions and contacts may be recognised, so it repeats until it finds no more.
+func (f *family) recognise(onlyFormer bool) {
+	named := f.members[0]
+	if !named.isChosen && len(named.versions) > 0 && !f.tx.IsErased(named.roid) {
 		named.versions[0].IsOwn = true
 	}
-	for _, spared := range tx.SparedVersions(named.roid) { // what an earlier erasure has left of the person
-		if v := tx.VersionMadeAt(spared.ROID, spared.Place); v != nil && !onlyFormer && !named.isChosen {
-			person.Add(v.Contact())
+	for _, spared := range f.tx.SparedVersions(named.roid) { // what an earlier erasure has left of the person
+		if v := f.tx.VersionMadeAt(spared.ROID, spared.Place); v != nil && !onlyFormer && !named.isChosen {
+			f.person.Add(v.Contact())
 		}
 	}
-	for _, c := range all {
+	for _, c := range f.members {
 		for _, v := range c.versions {
 			if v.IsOwn {
-				person.Add(v.Contact)
+				f.person.Add(v.Contact)
 			}
 		}
 	}
-	for hasLearnt := true; hasLearnt; {
-		hasLearnt = slices.ContainsFunc(all, func(c *candidate) bool { return !c.isKept && !c.isChosen && c.recognise(person) })
+	for hasLearnt := true; hasLearnt && f.room >= 0; {
+		hasLearnt = false
+		for _, c := range f.members {
+			if !c.isKept && !c.isChosen && !c.isDone && c.recognise(f.person) {
+				hasLearnt = true
+			}
+		}
+		hasLearnt = hasLearnt || f.grow()
 	}
-	return person
 }
 
 // recognise marks further versions of the candidate that may be the person's, and reports whether
@@ -226,7 +262,7 @@ func (c *candidate) recognise(person *Person) (hasMarked bool) {
 		if l := person.Compare(v.Contact); !v.IsOwn && l.Sign != "" && l.HasOtherNumber {
 			namesake.Add(v.Contact)
 			if c.remark == "" {
-				c.remark = "the " + l.Sign + " is the same, but the identity number differs"
+				c.remark = l.doubt()
 			}
 		}
 	}

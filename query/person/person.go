@@ -30,7 +30,7 @@ const (
 	mailbox = "first name and e-mail address"
 	// These traits do not identify a person by themselves. Resellers, for one, enter their own
 	// e-mail address.
-	address, telephone, issuer, organisation = "address", "telephone", "issuer", "organisation"
+	address, street, telephone, issuer, organisation = "address", "street", "telephone", "issuer", "organisation"
 )
 
 func traitsOf(c *registry.Contact) (traits []trait) {
@@ -47,6 +47,9 @@ func traitsOf(c *registry.Contact) (traits []trait) {
 		if postal.Organization != "" && postal.Organization != registry.ErasedText {
 			traits = append(traits, trait{organisation, registry.FoldName(postal.Organization)})
 		}
+		if where := streetOf(&postal); where != "" {
+			traits = append(traits, trait{street, where})
+		}
 		if postal.Name == registry.ErasedText {
 			continue
 		}
@@ -61,6 +64,16 @@ func traitsOf(c *registry.Contact) (traits []trait) {
 		traits = append(traits, trait{address, email})
 	}
 	return traits
+}
+
+// streetOf returns a postal address in the form in which it is compared, or "" if it has no street.
+func streetOf(postal *registry.PostalInfo) string {
+	lines := strings.Join(postal.Street, " ")
+	if lines == "" || strings.Contains(lines, registry.ErasedText) {
+		return ""
+	}
+	words := strings.FieldsFunc(registry.FoldName(lines+" "+postal.City), func(r rune) bool { return strings.ContainsRune(" ,.-", r) })
+	return strings.Join(words, " ")
 }
 
 // Add adds the traits of a contact that describes the person.
@@ -90,6 +103,14 @@ type Likeness struct {
 // MayBeSame reports whether they may be one person. Different identity numbers outweigh every sign.
 func (l Likeness) MayBeSame() bool { return l.Sign != "" && !l.HasOtherNumber }
 
+// doubt says why a contact that shares a sign with the person is not taken for theirs.
+func (l Likeness) doubt() string {
+	if l.HasOtherNumber {
+		return "the " + l.Sign + " is the same, but the identity number differs"
+	}
+	return "the " + l.Sign + " is the same, but the address is not; if it is the person's, add it with --take"
+}
+
 // Compare is the one place that decides whether a contact may be the person.
 func (p *Person) Compare(c *registry.Contact) Likeness {
 	shared := map[string]bool{}
@@ -105,4 +126,30 @@ func (p *Person) Compare(c *registry.Contact) Likeness {
 		}
 	}
 	return l
+}
+
+// isSurely reports whether a contact has the person's identity number, or their name together with
+// their postal or e-mail address. The contact began as first. If that was somebody else, a single
+// address that it has kept since then is not the person's: a registrar may leave that of a privacy
+// service in the contacts of all its customers.
+func (p *Person) isSurely(c, first *registry.Contact) bool {
+	l := p.Compare(c)
+	if !l.MayBeSame() || l.Sign == number {
+		return l.MayBeSame()
+	}
+	inherited := &Person{}
+	if !p.Compare(first).MayBeSame() {
+		inherited.Add(first)
+	}
+	shared := map[string]bool{}
+	for _, t := range traitsOf(c) {
+		if (t.kind != address && t.kind != street) || !p.known[t] {
+			continue
+		}
+		if !inherited.known[t] {
+			return true
+		}
+		shared[t.kind] = true
+	}
+	return shared[address] && shared[street]
 }
