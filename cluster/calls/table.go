@@ -178,6 +178,14 @@ var rows = map[string]Row{
 
 	// Domains, hosts and contacts.
 	clusterpb.Admin_HostUsers_FullMethodName: {staff: viewer, InParts: true},
+	clusterpb.Admin_ServerWarnings_FullMethodName: {
+		staff: viewer, scoped: true, InParts: true,
+		within: within{tlds: byHandler("it says only that a name is registered, which is public")},
+	},
+	clusterpb.Admin_UnconfirmedContacts_FullMethodName: {
+		staff: support, scoped: true, InParts: true,
+		within: within{tlds: byHandler("it lists the contacts whose names all lie in the caller's TLDs")},
+	},
 	clusterpb.Admin_ReadObject_FullMethodName: {
 		staff: viewer, scoped: true, InParts: true,
 		within: within{tlds: limitOf(requireOwnObject)},

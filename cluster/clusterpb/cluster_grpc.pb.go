@@ -1346,105 +1346,107 @@ var Peer_ServiceDesc = grpc.ServiceDesc{
 }
 
 const (
-	Admin_Execute_FullMethodName            = "/cadastre.cluster.v1.Admin/Execute"
-	Admin_DryRun_FullMethodName             = "/cadastre.cluster.v1.Admin/DryRun"
-	Admin_DryRunCall_FullMethodName         = "/cadastre.cluster.v1.Admin/DryRunCall"
-	Admin_Members_FullMethodName            = "/cadastre.cluster.v1.Admin/Members"
-	Admin_Overview_FullMethodName           = "/cadastre.cluster.v1.Admin/Overview"
-	Admin_RenewCertificate_FullMethodName   = "/cadastre.cluster.v1.Admin/RenewCertificate"
-	Admin_GetTLD_FullMethodName             = "/cadastre.cluster.v1.Admin/GetTLD"
-	Admin_ListTLDs_FullMethodName           = "/cadastre.cluster.v1.Admin/ListTLDs"
-	Admin_ListLabels_FullMethodName         = "/cadastre.cluster.v1.Admin/ListLabels"
-	Admin_CountMisfits_FullMethodName       = "/cadastre.cluster.v1.Admin/CountMisfits"
-	Admin_ListIDNTables_FullMethodName      = "/cadastre.cluster.v1.Admin/ListIDNTables"
-	Admin_PreviewIDNTable_FullMethodName    = "/cadastre.cluster.v1.Admin/PreviewIDNTable"
-	Admin_HostUsers_FullMethodName          = "/cadastre.cluster.v1.Admin/HostUsers"
-	Admin_GetRegistrar_FullMethodName       = "/cadastre.cluster.v1.Admin/GetRegistrar"
-	Admin_HouseOrder_FullMethodName         = "/cadastre.cluster.v1.Admin/HouseOrder"
-	Admin_ListRegistrars_FullMethodName     = "/cadastre.cluster.v1.Admin/ListRegistrars"
-	Admin_CreateToken_FullMethodName        = "/cadastre.cluster.v1.Admin/CreateToken"
-	Admin_TransferLeader_FullMethodName     = "/cadastre.cluster.v1.Admin/TransferLeader"
-	Admin_Remove_FullMethodName             = "/cadastre.cluster.v1.Admin/Remove"
-	Admin_ClockGet_FullMethodName           = "/cadastre.cluster.v1.Admin/ClockGet"
-	Admin_WaitSettled_FullMethodName        = "/cadastre.cluster.v1.Admin/WaitSettled"
-	Admin_StateHash_FullMethodName          = "/cadastre.cluster.v1.Admin/StateHash"
-	Admin_Backup_FullMethodName             = "/cadastre.cluster.v1.Admin/Backup"
-	Admin_RecordDrill_FullMethodName        = "/cadastre.cluster.v1.Admin/RecordDrill"
-	Admin_Ledger_FullMethodName             = "/cadastre.cluster.v1.Admin/Ledger"
-	Admin_ReportShow_FullMethodName         = "/cadastre.cluster.v1.Admin/ReportShow"
-	Admin_ReportSend_FullMethodName         = "/cadastre.cluster.v1.Admin/ReportSend"
-	Admin_KeyImport_FullMethodName          = "/cadastre.cluster.v1.Admin/KeyImport"
-	Admin_History_FullMethodName            = "/cadastre.cluster.v1.Admin/History"
-	Admin_AllocationTokens_FullMethodName   = "/cadastre.cluster.v1.Admin/AllocationTokens"
-	Admin_Auctions_FullMethodName           = "/cadastre.cluster.v1.Admin/Auctions"
-	Admin_Applications_FullMethodName       = "/cadastre.cluster.v1.Admin/Applications"
-	Admin_Features_FullMethodName           = "/cadastre.cluster.v1.Admin/Features"
-	Admin_RaiseLevel_FullMethodName         = "/cadastre.cluster.v1.Admin/RaiseLevel"
-	Admin_DisclosureGrants_FullMethodName   = "/cadastre.cluster.v1.Admin/DisclosureGrants"
-	Admin_Disclosures_FullMethodName        = "/cadastre.cluster.v1.Admin/Disclosures"
-	Admin_Billing_FullMethodName            = "/cadastre.cluster.v1.Admin/Billing"
-	Admin_Events_FullMethodName             = "/cadastre.cluster.v1.Admin/Events"
-	Admin_Webhooks_FullMethodName           = "/cadastre.cluster.v1.Admin/Webhooks"
-	Admin_SetWebhook_FullMethodName         = "/cadastre.cluster.v1.Admin/SetWebhook"
-	Admin_OutboxStatus_FullMethodName       = "/cadastre.cluster.v1.Admin/OutboxStatus"
-	Admin_HeldPeriods_FullMethodName        = "/cadastre.cluster.v1.Admin/HeldPeriods"
-	Admin_DataRequests_FullMethodName       = "/cadastre.cluster.v1.Admin/DataRequests"
-	Admin_PortalRequests_FullMethodName     = "/cadastre.cluster.v1.Admin/PortalRequests"
-	Admin_PortalRequestShow_FullMethodName  = "/cadastre.cluster.v1.Admin/PortalRequestShow"
-	Admin_AbuseReports_FullMethodName       = "/cadastre.cluster.v1.Admin/AbuseReports"
-	Admin_MailNotices_FullMethodName        = "/cadastre.cluster.v1.Admin/MailNotices"
-	Admin_MailSettings_FullMethodName       = "/cadastre.cluster.v1.Admin/MailSettings"
-	Admin_MailTest_FullMethodName           = "/cadastre.cluster.v1.Admin/MailTest"
-	Admin_ExportContact_FullMethodName      = "/cadastre.cluster.v1.Admin/ExportContact"
-	Admin_MaintenanceList_FullMethodName    = "/cadastre.cluster.v1.Admin/MaintenanceList"
-	Admin_MaintenanceShow_FullMethodName    = "/cadastre.cluster.v1.Admin/MaintenanceShow"
-	Admin_SetRole_FullMethodName            = "/cadastre.cluster.v1.Admin/SetRole"
-	Admin_RevokeOperator_FullMethodName     = "/cadastre.cluster.v1.Admin/RevokeOperator"
-	Admin_ListRevoked_FullMethodName        = "/cadastre.cluster.v1.Admin/ListRevoked"
-	Admin_ListPeople_FullMethodName         = "/cadastre.cluster.v1.Admin/ListPeople"
-	Admin_APITokens_FullMethodName          = "/cadastre.cluster.v1.Admin/APITokens"
-	Admin_Secrets_FullMethodName            = "/cadastre.cluster.v1.Admin/Secrets"
-	Admin_ConsoleTicket_FullMethodName      = "/cadastre.cluster.v1.Admin/ConsoleTicket"
-	Admin_ListCases_FullMethodName          = "/cadastre.cluster.v1.Admin/ListCases"
-	Admin_CaseNames_FullMethodName          = "/cadastre.cluster.v1.Admin/CaseNames"
-	Admin_ListProposals_FullMethodName      = "/cadastre.cluster.v1.Admin/ListProposals"
-	Admin_DecideProposal_FullMethodName     = "/cadastre.cluster.v1.Admin/DecideProposal"
-	Admin_Trust_FullMethodName              = "/cadastre.cluster.v1.Admin/Trust"
-	Admin_PutTrust_FullMethodName           = "/cadastre.cluster.v1.Admin/PutTrust"
-	Admin_RotateGossip_FullMethodName       = "/cadastre.cluster.v1.Admin/RotateGossip"
-	Admin_RequestCertificate_FullMethodName = "/cadastre.cluster.v1.Admin/RequestCertificate"
-	Admin_InstallCertificate_FullMethodName = "/cadastre.cluster.v1.Admin/InstallCertificate"
-	Admin_ReadObject_FullMethodName         = "/cadastre.cluster.v1.Admin/ReadObject"
-	Admin_KeyGenerate_FullMethodName        = "/cadastre.cluster.v1.Admin/KeyGenerate"
-	Admin_KeyList_FullMethodName            = "/cadastre.cluster.v1.Admin/KeyList"
-	Admin_KeyRoll_FullMethodName            = "/cadastre.cluster.v1.Admin/KeyRoll"
-	Admin_ZoneSecondaries_FullMethodName    = "/cadastre.cluster.v1.Admin/ZoneSecondaries"
-	Admin_ZoneStatus_FullMethodName         = "/cadastre.cluster.v1.Admin/ZoneStatus"
-	Admin_ZoneExport_FullMethodName         = "/cadastre.cluster.v1.Admin/ZoneExport"
-	Admin_ZoneImport_FullMethodName         = "/cadastre.cluster.v1.Admin/ZoneImport"
-	Admin_ListFollowed_FullMethodName       = "/cadastre.cluster.v1.Admin/ListFollowed"
-	Admin_ClockConfirm_FullMethodName       = "/cadastre.cluster.v1.Admin/ClockConfirm"
-	Admin_ExplainName_FullMethodName        = "/cadastre.cluster.v1.Admin/ExplainName"
-	Admin_Audit_FullMethodName              = "/cadastre.cluster.v1.Admin/Audit"
-	Admin_PlanPreview_FullMethodName        = "/cadastre.cluster.v1.Admin/PlanPreview"
-	Admin_Plans_FullMethodName              = "/cadastre.cluster.v1.Admin/Plans"
-	Admin_Surges_FullMethodName             = "/cadastre.cluster.v1.Admin/Surges"
-	Admin_FindPeers_FullMethodName          = "/cadastre.cluster.v1.Admin/FindPeers"
-	Admin_ListObjects_FullMethodName        = "/cadastre.cluster.v1.Admin/ListObjects"
-	Admin_CountDomains_FullMethodName       = "/cadastre.cluster.v1.Admin/CountDomains"
-	Admin_Search_FullMethodName             = "/cadastre.cluster.v1.Admin/Search"
-	Admin_TestDelegation_FullMethodName     = "/cadastre.cluster.v1.Admin/TestDelegation"
-	Admin_ZoneHealth_FullMethodName         = "/cadastre.cluster.v1.Admin/ZoneHealth"
-	Admin_EscrowStatus_FullMethodName       = "/cadastre.cluster.v1.Admin/EscrowStatus"
-	Admin_TmchStatus_FullMethodName         = "/cadastre.cluster.v1.Admin/TmchStatus"
-	Admin_TmchEntries_FullMethodName        = "/cadastre.cluster.v1.Admin/TmchEntries"
-	Admin_EscrowWrite_FullMethodName        = "/cadastre.cluster.v1.Admin/EscrowWrite"
-	Admin_Check_FullMethodName              = "/cadastre.cluster.v1.Admin/Check"
-	Admin_ExportTables_FullMethodName       = "/cadastre.cluster.v1.Admin/ExportTables"
-	Admin_ErasurePlan_FullMethodName        = "/cadastre.cluster.v1.Admin/ErasurePlan"
-	Admin_Erasures_FullMethodName           = "/cadastre.cluster.v1.Admin/Erasures"
-	Admin_Retention_FullMethodName          = "/cadastre.cluster.v1.Admin/Retention"
-	Admin_InParts_FullMethodName            = "/cadastre.cluster.v1.Admin/InParts"
+	Admin_Execute_FullMethodName             = "/cadastre.cluster.v1.Admin/Execute"
+	Admin_DryRun_FullMethodName              = "/cadastre.cluster.v1.Admin/DryRun"
+	Admin_DryRunCall_FullMethodName          = "/cadastre.cluster.v1.Admin/DryRunCall"
+	Admin_Members_FullMethodName             = "/cadastre.cluster.v1.Admin/Members"
+	Admin_Overview_FullMethodName            = "/cadastre.cluster.v1.Admin/Overview"
+	Admin_RenewCertificate_FullMethodName    = "/cadastre.cluster.v1.Admin/RenewCertificate"
+	Admin_GetTLD_FullMethodName              = "/cadastre.cluster.v1.Admin/GetTLD"
+	Admin_ListTLDs_FullMethodName            = "/cadastre.cluster.v1.Admin/ListTLDs"
+	Admin_ListLabels_FullMethodName          = "/cadastre.cluster.v1.Admin/ListLabels"
+	Admin_CountMisfits_FullMethodName        = "/cadastre.cluster.v1.Admin/CountMisfits"
+	Admin_ListIDNTables_FullMethodName       = "/cadastre.cluster.v1.Admin/ListIDNTables"
+	Admin_PreviewIDNTable_FullMethodName     = "/cadastre.cluster.v1.Admin/PreviewIDNTable"
+	Admin_HostUsers_FullMethodName           = "/cadastre.cluster.v1.Admin/HostUsers"
+	Admin_ServerWarnings_FullMethodName      = "/cadastre.cluster.v1.Admin/ServerWarnings"
+	Admin_UnconfirmedContacts_FullMethodName = "/cadastre.cluster.v1.Admin/UnconfirmedContacts"
+	Admin_GetRegistrar_FullMethodName        = "/cadastre.cluster.v1.Admin/GetRegistrar"
+	Admin_HouseOrder_FullMethodName          = "/cadastre.cluster.v1.Admin/HouseOrder"
+	Admin_ListRegistrars_FullMethodName      = "/cadastre.cluster.v1.Admin/ListRegistrars"
+	Admin_CreateToken_FullMethodName         = "/cadastre.cluster.v1.Admin/CreateToken"
+	Admin_TransferLeader_FullMethodName      = "/cadastre.cluster.v1.Admin/TransferLeader"
+	Admin_Remove_FullMethodName              = "/cadastre.cluster.v1.Admin/Remove"
+	Admin_ClockGet_FullMethodName            = "/cadastre.cluster.v1.Admin/ClockGet"
+	Admin_WaitSettled_FullMethodName         = "/cadastre.cluster.v1.Admin/WaitSettled"
+	Admin_StateHash_FullMethodName           = "/cadastre.cluster.v1.Admin/StateHash"
+	Admin_Backup_FullMethodName              = "/cadastre.cluster.v1.Admin/Backup"
+	Admin_RecordDrill_FullMethodName         = "/cadastre.cluster.v1.Admin/RecordDrill"
+	Admin_Ledger_FullMethodName              = "/cadastre.cluster.v1.Admin/Ledger"
+	Admin_ReportShow_FullMethodName          = "/cadastre.cluster.v1.Admin/ReportShow"
+	Admin_ReportSend_FullMethodName          = "/cadastre.cluster.v1.Admin/ReportSend"
+	Admin_KeyImport_FullMethodName           = "/cadastre.cluster.v1.Admin/KeyImport"
+	Admin_History_FullMethodName             = "/cadastre.cluster.v1.Admin/History"
+	Admin_AllocationTokens_FullMethodName    = "/cadastre.cluster.v1.Admin/AllocationTokens"
+	Admin_Auctions_FullMethodName            = "/cadastre.cluster.v1.Admin/Auctions"
+	Admin_Applications_FullMethodName        = "/cadastre.cluster.v1.Admin/Applications"
+	Admin_Features_FullMethodName            = "/cadastre.cluster.v1.Admin/Features"
+	Admin_RaiseLevel_FullMethodName          = "/cadastre.cluster.v1.Admin/RaiseLevel"
+	Admin_DisclosureGrants_FullMethodName    = "/cadastre.cluster.v1.Admin/DisclosureGrants"
+	Admin_Disclosures_FullMethodName         = "/cadastre.cluster.v1.Admin/Disclosures"
+	Admin_Billing_FullMethodName             = "/cadastre.cluster.v1.Admin/Billing"
+	Admin_Events_FullMethodName              = "/cadastre.cluster.v1.Admin/Events"
+	Admin_Webhooks_FullMethodName            = "/cadastre.cluster.v1.Admin/Webhooks"
+	Admin_SetWebhook_FullMethodName          = "/cadastre.cluster.v1.Admin/SetWebhook"
+	Admin_OutboxStatus_FullMethodName        = "/cadastre.cluster.v1.Admin/OutboxStatus"
+	Admin_HeldPeriods_FullMethodName         = "/cadastre.cluster.v1.Admin/HeldPeriods"
+	Admin_DataRequests_FullMethodName        = "/cadastre.cluster.v1.Admin/DataRequests"
+	Admin_PortalRequests_FullMethodName      = "/cadastre.cluster.v1.Admin/PortalRequests"
+	Admin_PortalRequestShow_FullMethodName   = "/cadastre.cluster.v1.Admin/PortalRequestShow"
+	Admin_AbuseReports_FullMethodName        = "/cadastre.cluster.v1.Admin/AbuseReports"
+	Admin_MailNotices_FullMethodName         = "/cadastre.cluster.v1.Admin/MailNotices"
+	Admin_MailSettings_FullMethodName        = "/cadastre.cluster.v1.Admin/MailSettings"
+	Admin_MailTest_FullMethodName            = "/cadastre.cluster.v1.Admin/MailTest"
+	Admin_ExportContact_FullMethodName       = "/cadastre.cluster.v1.Admin/ExportContact"
+	Admin_MaintenanceList_FullMethodName     = "/cadastre.cluster.v1.Admin/MaintenanceList"
+	Admin_MaintenanceShow_FullMethodName     = "/cadastre.cluster.v1.Admin/MaintenanceShow"
+	Admin_SetRole_FullMethodName             = "/cadastre.cluster.v1.Admin/SetRole"
+	Admin_RevokeOperator_FullMethodName      = "/cadastre.cluster.v1.Admin/RevokeOperator"
+	Admin_ListRevoked_FullMethodName         = "/cadastre.cluster.v1.Admin/ListRevoked"
+	Admin_ListPeople_FullMethodName          = "/cadastre.cluster.v1.Admin/ListPeople"
+	Admin_APITokens_FullMethodName           = "/cadastre.cluster.v1.Admin/APITokens"
+	Admin_Secrets_FullMethodName             = "/cadastre.cluster.v1.Admin/Secrets"
+	Admin_ConsoleTicket_FullMethodName       = "/cadastre.cluster.v1.Admin/ConsoleTicket"
+	Admin_ListCases_FullMethodName           = "/cadastre.cluster.v1.Admin/ListCases"
+	Admin_CaseNames_FullMethodName           = "/cadastre.cluster.v1.Admin/CaseNames"
+	Admin_ListProposals_FullMethodName       = "/cadastre.cluster.v1.Admin/ListProposals"
+	Admin_DecideProposal_FullMethodName      = "/cadastre.cluster.v1.Admin/DecideProposal"
+	Admin_Trust_FullMethodName               = "/cadastre.cluster.v1.Admin/Trust"
+	Admin_PutTrust_FullMethodName            = "/cadastre.cluster.v1.Admin/PutTrust"
+	Admin_RotateGossip_FullMethodName        = "/cadastre.cluster.v1.Admin/RotateGossip"
+	Admin_RequestCertificate_FullMethodName  = "/cadastre.cluster.v1.Admin/RequestCertificate"
+	Admin_InstallCertificate_FullMethodName  = "/cadastre.cluster.v1.Admin/InstallCertificate"
+	Admin_ReadObject_FullMethodName          = "/cadastre.cluster.v1.Admin/ReadObject"
+	Admin_KeyGenerate_FullMethodName         = "/cadastre.cluster.v1.Admin/KeyGenerate"
+	Admin_KeyList_FullMethodName             = "/cadastre.cluster.v1.Admin/KeyList"
+	Admin_KeyRoll_FullMethodName             = "/cadastre.cluster.v1.Admin/KeyRoll"
+	Admin_ZoneSecondaries_FullMethodName     = "/cadastre.cluster.v1.Admin/ZoneSecondaries"
+	Admin_ZoneStatus_FullMethodName          = "/cadastre.cluster.v1.Admin/ZoneStatus"
+	Admin_ZoneExport_FullMethodName          = "/cadastre.cluster.v1.Admin/ZoneExport"
+	Admin_ZoneImport_FullMethodName          = "/cadastre.cluster.v1.Admin/ZoneImport"
+	Admin_ListFollowed_FullMethodName        = "/cadastre.cluster.v1.Admin/ListFollowed"
+	Admin_ClockConfirm_FullMethodName        = "/cadastre.cluster.v1.Admin/ClockConfirm"
+	Admin_ExplainName_FullMethodName         = "/cadastre.cluster.v1.Admin/ExplainName"
+	Admin_Audit_FullMethodName               = "/cadastre.cluster.v1.Admin/Audit"
+	Admin_PlanPreview_FullMethodName         = "/cadastre.cluster.v1.Admin/PlanPreview"
+	Admin_Plans_FullMethodName               = "/cadastre.cluster.v1.Admin/Plans"
+	Admin_Surges_FullMethodName              = "/cadastre.cluster.v1.Admin/Surges"
+	Admin_FindPeers_FullMethodName           = "/cadastre.cluster.v1.Admin/FindPeers"
+	Admin_ListObjects_FullMethodName         = "/cadastre.cluster.v1.Admin/ListObjects"
+	Admin_CountDomains_FullMethodName        = "/cadastre.cluster.v1.Admin/CountDomains"
+	Admin_Search_FullMethodName              = "/cadastre.cluster.v1.Admin/Search"
+	Admin_TestDelegation_FullMethodName      = "/cadastre.cluster.v1.Admin/TestDelegation"
+	Admin_ZoneHealth_FullMethodName          = "/cadastre.cluster.v1.Admin/ZoneHealth"
+	Admin_EscrowStatus_FullMethodName        = "/cadastre.cluster.v1.Admin/EscrowStatus"
+	Admin_TmchStatus_FullMethodName          = "/cadastre.cluster.v1.Admin/TmchStatus"
+	Admin_TmchEntries_FullMethodName         = "/cadastre.cluster.v1.Admin/TmchEntries"
+	Admin_EscrowWrite_FullMethodName         = "/cadastre.cluster.v1.Admin/EscrowWrite"
+	Admin_Check_FullMethodName               = "/cadastre.cluster.v1.Admin/Check"
+	Admin_ExportTables_FullMethodName        = "/cadastre.cluster.v1.Admin/ExportTables"
+	Admin_ErasurePlan_FullMethodName         = "/cadastre.cluster.v1.Admin/ErasurePlan"
+	Admin_Erasures_FullMethodName            = "/cadastre.cluster.v1.Admin/Erasures"
+	Admin_Retention_FullMethodName           = "/cadastre.cluster.v1.Admin/Retention"
+	Admin_InParts_FullMethodName             = "/cadastre.cluster.v1.Admin/InParts"
 )
 
 // AdminClient is the client API for Admin service.
@@ -1481,6 +1483,11 @@ type AdminClient interface {
 	PreviewIDNTable(ctx context.Context, in *PreviewIDNTableRequest, opts ...grpc.CallOption) (*PreviewIDNTableResponse, error)
 	// HostUsers lists the domains that are delegated to a host, a page with each call.
 	HostUsers(ctx context.Context, in *HostUsersRequest, opts ...grpc.CallOption) (*HostUsersResponse, error)
+	// ServerWarnings tells which name servers of a zone lie under a customer's name on another level.
+	ServerWarnings(ctx context.Context, in *ServerWarningsRequest, opts ...grpc.CallOption) (*ServerWarningsResponse, error)
+	// UnconfirmedContacts lists the other contacts of the house registrar that have a contact's holder
+	// and e-mail address, and whose address nobody has confirmed.
+	UnconfirmedContacts(ctx context.Context, in *UnconfirmedContactsRequest, opts ...grpc.CallOption) (*UnconfirmedContactsResponse, error)
 	GetRegistrar(ctx context.Context, in *GetRegistrarRequest, opts ...grpc.CallOption) (*Registrar, error)
 	// HouseOrder answers an EPP command that the caller gives for the house registrar.
 	HouseOrder(ctx context.Context, in *HouseOrderRequest, opts ...grpc.CallOption) (*HouseOrderResponse, error)
@@ -1784,6 +1791,26 @@ func (c *adminClient) HostUsers(ctx context.Context, in *HostUsersRequest, opts 
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(HostUsersResponse)
 	err := c.cc.Invoke(ctx, Admin_HostUsers_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) ServerWarnings(ctx context.Context, in *ServerWarningsRequest, opts ...grpc.CallOption) (*ServerWarningsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ServerWarningsResponse)
+	err := c.cc.Invoke(ctx, Admin_ServerWarnings_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) UnconfirmedContacts(ctx context.Context, in *UnconfirmedContactsRequest, opts ...grpc.CallOption) (*UnconfirmedContactsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(UnconfirmedContactsResponse)
+	err := c.cc.Invoke(ctx, Admin_UnconfirmedContacts_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -2801,6 +2828,11 @@ type AdminServer interface {
 	PreviewIDNTable(context.Context, *PreviewIDNTableRequest) (*PreviewIDNTableResponse, error)
 	// HostUsers lists the domains that are delegated to a host, a page with each call.
 	HostUsers(context.Context, *HostUsersRequest) (*HostUsersResponse, error)
+	// ServerWarnings tells which name servers of a zone lie under a customer's name on another level.
+	ServerWarnings(context.Context, *ServerWarningsRequest) (*ServerWarningsResponse, error)
+	// UnconfirmedContacts lists the other contacts of the house registrar that have a contact's holder
+	// and e-mail address, and whose address nobody has confirmed.
+	UnconfirmedContacts(context.Context, *UnconfirmedContactsRequest) (*UnconfirmedContactsResponse, error)
 	GetRegistrar(context.Context, *GetRegistrarRequest) (*Registrar, error)
 	// HouseOrder answers an EPP command that the caller gives for the house registrar.
 	HouseOrder(context.Context, *HouseOrderRequest) (*HouseOrderResponse, error)
@@ -3018,6 +3050,12 @@ func (UnimplementedAdminServer) PreviewIDNTable(context.Context, *PreviewIDNTabl
 }
 func (UnimplementedAdminServer) HostUsers(context.Context, *HostUsersRequest) (*HostUsersResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method HostUsers not implemented")
+}
+func (UnimplementedAdminServer) ServerWarnings(context.Context, *ServerWarningsRequest) (*ServerWarningsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ServerWarnings not implemented")
+}
+func (UnimplementedAdminServer) UnconfirmedContacts(context.Context, *UnconfirmedContactsRequest) (*UnconfirmedContactsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method UnconfirmedContacts not implemented")
 }
 func (UnimplementedAdminServer) GetRegistrar(context.Context, *GetRegistrarRequest) (*Registrar, error) {
 	return nil, status.Error(codes.Unimplemented, "method GetRegistrar not implemented")
@@ -3528,6 +3566,42 @@ func _Admin_HostUsers_Handler(srv interface{}, ctx context.Context, dec func(int
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(AdminServer).HostUsers(ctx, req.(*HostUsersRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_ServerWarnings_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ServerWarningsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).ServerWarnings(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_ServerWarnings_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).ServerWarnings(ctx, req.(*ServerWarningsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_UnconfirmedContacts_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(UnconfirmedContactsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).UnconfirmedContacts(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_UnconfirmedContacts_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).UnconfirmedContacts(ctx, req.(*UnconfirmedContactsRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -5047,6 +5121,14 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "HostUsers",
 			Handler:    _Admin_HostUsers_Handler,
+		},
+		{
+			MethodName: "ServerWarnings",
+			Handler:    _Admin_ServerWarnings_Handler,
+		},
+		{
+			MethodName: "UnconfirmedContacts",
+			Handler:    _Admin_UnconfirmedContacts_Handler,
 		},
 		{
 			MethodName: "GetRegistrar",
