@@ -106,6 +106,7 @@ func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 		if old == nil {
 			warnings = policy.FitNewTLD(next, tx.FeatureLevel())
 		}
+		warnings = append(warnings, core.ServerWarnings(tx, next.Name, core.ServersOf(&next.Policy))...)
 		return nil
 	})
 	if err != nil {

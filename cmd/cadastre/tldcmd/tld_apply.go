@@ -116,11 +116,13 @@ func reviewAndApplyPolicy(
 	if err != nil {
 		return err
 	}
+	ofPolicy := len(warnings) // --strict judges the file, and not what customers have registered
+	warnings = append(warnings, serverWarnings(reading, client, tld)...)
 	for _, warning := range warnings {
 		a.Printf("Warning: %s.\n", warning)
 	}
-	if how.isStrict && len(warnings) > 0 {
-		return fmt.Errorf("the policy has %d warnings and --strict is given; nothing was changed", len(warnings))
+	if how.isStrict && ofPolicy > 0 {
+		return fmt.Errorf("the policy has %d warnings and --strict is given; nothing was changed", ofPolicy)
 	}
 	diff, err := how.baseline(&current).difference(tld)
 	if err != nil {
