@@ -12,7 +12,7 @@ import (
 type storageDescs struct {
 	free, used, lowWater, isLow, refused                *prometheus.Desc
 	logFirst, logEntryBytes, logFileBytes, logOldestAge *prometheus.Desc
-	level, levelSupported, scrubOverdue                 *prometheus.Desc
+	level, levelSupported, scrubOverdue, erasureAge     *prometheus.Desc
 }
 
 func newStorageDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *storageDescs {
@@ -27,6 +27,7 @@ func newStorageDescs(desc func(name, help string, labels ...string) *prometheus.
 		logFileBytes:  desc("raft_log_file_bytes", "Size of the log's file, which never shrinks."),
 		logOldestAge:  desc("raft_log_oldest_entry_seconds", "Age of the oldest entry in the log."),
 		scrubOverdue:  desc("scrub_overdue", "1 while this node's files may still hold personal data that was erased more than a week ago, else 0."),
+		erasureAge:    desc("erasure_oldest_seconds", "Time since staff ordered the oldest erasure that has not ended, or 0 if all have."),
 
 		level:          desc("feature_level", "Feature level of the cluster, according to this node."),
 		levelSupported: desc("feature_level_supported", "Highest feature level that this node's binary supports."),
@@ -54,6 +55,7 @@ func (d *storageDescs) collect(out chan<- prometheus.Metric, n *node) {
 		return // it is starting or stopping
 	}
 	gauge(d.scrubOverdue, boolValue(n.isScrubOverdue()))
+	gauge(d.erasureAge, n.erasureAge().Seconds())
 	gauge(d.logFirst, float64(log.FirstIndex))
 	gauge(d.logEntryBytes, float64(log.EntryBytes))
 	gauge(d.logFileBytes, float64(log.FileBytes))

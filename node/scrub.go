@@ -91,6 +91,17 @@ func (n *node) scrubNeeds() (database, log store.ScrubNeed, err error) {
 	return database, log, err
 }
 
+// erasureAge returns for how long the oldest erasure has been under way.
+func (n *node) erasureAge() (age time.Duration) {
+	_ = n.store.View(func(tx *store.ReadTx) error { // a store that cannot be read has its own finding
+		if since := tx.ErasingSince(); !since.IsZero() {
+			age = tx.Now().Sub(since)
+		}
+		return nil
+	})
+	return age
+}
+
 // isScrubOverdue reports whether data may still be in this node's files that should have left them.
 func (n *node) isScrubOverdue() bool {
 	database, log, err := n.scrubNeeds()

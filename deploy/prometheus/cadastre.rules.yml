@@ -427,6 +427,13 @@ groups:
           summary: "{{ $labels.instance }} may still have erased personal data in its files"
           description: "The node has not rewritten its files within a week of an erasure. Check its free disk space, and read its log. See docs/operators/backup.md."
 
+      - alert: CadastreErasureSlow
+        expr: max by (job) (cadastre_erasure_oldest_seconds) > 24 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "an erasure has not ended after a day"
+          description: "Its data can still be read, and later erasures wait. `cadastre contact erasures` shows which have ended, and `cadastre status` whether the work has stopped. See docs/staff/data-requests.md."
+
       - alert: CadastreEscrowFailing
         expr: max by (job, tld, to) (cadastre_escrow_failed_attempts) > 0 or min by (job, tld, to) (cadastre_escrow_time_left_seconds) < 18 * 3600
         for: 30m
