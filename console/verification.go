@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
 	"cadastre/query/listing"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
@@ -315,46 +316,101 @@ func (req *request) checkReport(c *registry.Contact, look history.Look) (*fsmpb.
 }
 
 func verifyContact(req *request, c *registry.Contact) *change {
-	id := string(c.ID)
+	others, choice, err := req.unconfirmedLike(c)
 	return &change{
-		Head:   head{Title: "Record a check of " + id, Subtitle: "The next step shows the data that you confirm, which is put on record."},
-		Fields: checkFormFields(c),
+		Head:   head{Title: "Record a check of " + string(c.ID), Subtitle: "The next step shows the data that you confirm, which is put on record."},
+		Fields: append(checkFormFields(c), choice...),
 		Plan: func() (*plan, error) {
-			if _, _, err := req.checkReport(c, history.Look{}); err != nil {
-				return nil, err
-			}
-			look, err := req.openContact(c.ID, registry.ViaStatus)
 			if err != nil {
 				return nil, err
 			}
-			report, rows, err := req.checkReport(c, look)
-			if err != nil {
-				return nil, err
-			}
-			notes, err := req.wrongEmailNotes(c, report.GetFields())
-			if err != nil {
-				return nil, err
-			}
-			arguments := []string{"contact", "verify", id, "--fields", strings.Join(report.GetFields(), ","), "--method", report.GetMethod()}
-			if report.GetReference() != "" {
-				arguments = append(arguments, "--reference", report.GetReference())
-			}
-			p := &plan{
-				Button: "Record the check", Done: "The check is recorded.", Rows: rows,
-				Notes:    append(notes, "Once all that was requested is verified, its names lose their deadline and their hold."),
-				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactVerify{ContactVerify: &fsmpb.ContactVerify{Id: id, Check: report}}}},
-			}
-			if c.HasUnconfirmedEmail && slices.Contains(report.GetFields(), string(registry.CheckedEmail)) {
-				p.Notes = append(p.Notes, "Another registrar set this e-mail address. Whoever reads its mail can then manage the contact's names on the site.")
-			}
-			if report.GetFailed() {
-				arguments = append(arguments, "--failed")
-				p.Notes, err = req.deadlineNotes()
-			}
-			p.Lines = []string{req.reasoned(arguments...)}
-			return p, err
+			return req.planCheck(append([]*registry.Contact{c}, req.chosenAmong(others)...))
 		},
 	}
+}
+
+// planCheck plans one check of all the contacts, which have the same e-mail address.
+func (req *request) planCheck(contacts []*registry.Contact) (*plan, error) {
+	report, _, err := req.checkReport(contacts[0], history.Look{})
+	if err != nil {
+		return nil, err
+	}
+	notes, err := req.wrongEmailNotes(contacts[0], report.GetFields())
+	if err != nil {
+		return nil, err
+	}
+	p := &plan{
+		Button: "Record the check", Done: "The check is recorded.",
+		Notes: append(notes, "Once all that was requested is verified, its names lose their deadline and their hold."),
+	}
+	arguments := []string{"contact", "verify"}
+	for _, c := range contacts {
+		look, err := req.openContact(c.ID, registry.ViaStatus)
+		if err != nil {
+			return nil, err
+		}
+		_, rows, err := req.checkReport(c, look)
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range rows {
+			if len(contacts) > 1 {
+				row.Subject = string(c.ID) + ", " + row.Subject
+			}
+			p.Rows = append(p.Rows, row)
+		}
+		arguments = append(arguments, string(c.ID))
+		verify := &fsmpb.ContactVerify{Id: string(c.ID), Check: report}
+		p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_ContactVerify{ContactVerify: verify}})
+	}
+	arguments = append(arguments, "--fields", strings.Join(report.GetFields(), ","), "--method", report.GetMethod())
+	if report.GetReference() != "" {
+		arguments = append(arguments, "--reference", report.GetReference())
+	}
+	isAnyUnconfirmed := slices.ContainsFunc(contacts, func(c *registry.Contact) bool { return c.HasUnconfirmedEmail })
+	if isAnyUnconfirmed && slices.Contains(report.GetFields(), string(registry.CheckedEmail)) {
+		p.Notes = append(p.Notes, "Another registrar set this e-mail address. Whoever reads its mail can then manage the contact's names on the site.")
+	}
+	if report.GetFailed() {
+		arguments = append(arguments, "--failed")
+		p.Notes, err = req.deadlineNotes()
+	}
+	p.Lines = []string{req.reasoned(arguments...)}
+	return p, err
+}
+
+// unconfirmedLike returns the other unconfirmed contacts with the holder and the e-mail address of c,
+// and the field in which staff choose among them, if there are any.
+func (req *request) unconfirmedLike(c *registry.Contact) (others []visible.UnconfirmedContact, choice []field, err error) {
+	hasMore := false
+	err = req.view(func(tx *store.ReadTx) error {
+		others, hasMore = req.visibleIn(tx).UnconfirmedLike(c.ID)
+		return nil
+	})
+	if len(others) == 0 {
+		return nil, nil, err
+	}
+	f := field{
+		Name: "also", Label: "Record the same check for", Kind: fieldTicks,
+		Hint: "These contacts have the same holder and e-mail address, and are not confirmed. Tick only those whose names are this customer's.",
+	}
+	if hasMore {
+		f.Hint += " There are more, which are listed once these are confirmed."
+	}
+	for _, other := range others {
+		f.Options = append(f.Options, option{string(other.Contact.ID), string(other.Contact.ID) + ": " + other.NamesText()})
+	}
+	return others, []field{f}, err
+}
+
+// chosenAmong returns the contacts that are ticked in the field of unconfirmedLike.
+func (req *request) chosenAmong(others []visible.UnconfirmedContact) (chosen []*registry.Contact) {
+	for _, other := range others {
+		if slices.Contains(req.values("also"), string(other.Contact.ID)) {
+			chosen = append(chosen, other.Contact)
+		}
+	}
+	return chosen
 }
 
 // deadlineNotes returns notes that say, for each TLD that the viewer may see, when a request for

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -71,10 +72,50 @@ func (f *verifyFlags) summary(id string, fields []string) string {
 	}
 }
 
+// record records the check for each of the contacts. One that is refused, or waits for a second
+// person, does not hold up the others.
+func (f *verifyFlags) record(ctx context.Context, a *cli.App, client *cli.Client, verify *fsmpb.ContactVerify, ids []string) error {
+	var results []*fsmpb.Result
+	var recorded, lines []string
+	var failures []error
+	for _, id := range ids {
+		verify.Id = id
+		result, err := client.Commit(ctx, &fsmpb.Command{Reason: f.reason, Body: &fsmpb.Command_ContactVerify{ContactVerify: verify}})
+		if err != nil && len(ids) > 1 {
+			err = fmt.Errorf("%s: %w", id, err)
+		}
+		if err != nil {
+			failures = append(failures, err)
+			continue
+		}
+		results = append(results, result)
+		recorded = append(recorded, id)
+		lines = append(lines, f.summary(id, result.GetCheckedFields()))
+	}
+	others := []unconfirmedContact{}
+	err := errors.Join(failures...)
+	if !f.failed && (len(recorded) > 0 || errors.Is(err, registry.CodeSecondPerson)) {
+		var text []string
+		others, text = listUnconfirmed(ctx, client, ids)
+		lines = append(lines, text...)
+	}
+	if err != nil {
+		for _, line := range lines {
+			a.Printf("%s\n", line)
+		}
+		return err
+	}
+	return a.PrintResult(map[string]any{
+		"contact": ids[0], "contacts": recorded, "until": f.until, "evidence_sha256": fmt.Sprintf("%x", verify.GetEvidenceSha256()),
+		"fields": cli.NonNil(results[0].GetCheckedFields()), "failed": f.failed, "raft_index": results[len(results)-1].GetIndex(),
+		"unconfirmed": others,
+	}, strings.Join(lines, "\n"))
+}
+
 func newContactVerifyCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	var f verifyFlags
 	cmd := &cobra.Command{
-		Use:   "verify ID",
+		Use:   "verify ID...",
 		Short: "Record the result of checking a contact",
 		Long: `Records that the name, address, e-mail address or telephone number of a contact was checked. You keep
 the evidence yourself. Once all that was requested is verified, the contact's names lose their
@@ -83,28 +124,27 @@ ends the check of that value.
 
 A contact that came to the house registrar from another one can manage its names on the site for
 registrants only after a check with --fields email. Make sure that the address is that person's own.
+Each transfer makes a contact of its own, so the command then lists the other unconfirmed contacts with
+the same holder and e-mail address, and their names. Give several ids to record one check for all.
 While staff's finding stands that the e-mail address is wrong, a successful check needs --fields.
 
 With --until and --evidence, a check of the name also has an end date and the hash of a file. Until
 that date, the registrant skips manual review in TLDs whose policy sets verified_passes.`,
 		Example: `  cadastre contact verify sh8013 --fields name,address --method register --reference 'file 2027-113'
-  cadastre contact verify sh8013 --until 2029-01-01 --evidence register-extract.pdf`,
-		Args: cobra.ExactArgs(1),
+  cadastre contact verify sh8013 --until 2029-01-01 --evidence register-extract.pdf
+  cadastre contact verify C1A_0_1 C1F_0_1 --fields email --method document`,
+		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			verify, err := f.command(args[0])
 			if err != nil {
 				return err
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: f.reason, Body: &fsmpb.Command_ContactVerify{ContactVerify: verify}})
-				if err != nil {
-					return err
-				}
-				return a.PrintResult(map[string]any{
-					"contact": args[0], "until": f.until, "evidence_sha256": fmt.Sprintf("%x", verify.GetEvidenceSha256()),
-					"fields": cli.NonNil(result.GetCheckedFields()), "failed": f.failed, "raft_index": result.GetIndex(),
-				}, f.summary(args[0], result.GetCheckedFields()))
-			})
+			client, err := flags.Dial(cmd.Context())
+			if err != nil {
+				return err
+			}
+			defer client.Close()
+			return f.record(cmd.Context(), a, client, verify, args)
 		},
 	}
 	cmd.Flags().StringSliceVar(&f.fields, "fields", nil, "what was checked: name, address, email, phone (default: what is requested, or else the name)")
