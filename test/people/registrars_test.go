@@ -138,9 +138,10 @@ func (s *story) sell() bool {
 // transfer moves a name to another registrar, which gets copies of its contacts unless it has equal ones.
 func (s *story) transfer() bool {
 	n, gaining := s.freeName(), s.someRegistrar()
-	if n == nil || n.sponsor == gaining {
-		return false
-	}
+	return n != nil && n.sponsor != gaining && s.transferTo(n, gaining)
+}
+
+func (s *story) transferTo(n *name, gaining string) bool {
 	code := decode[object](s.node, s.must(n.sponsor, "POST /domains/"+n.text+"/transfer-code", nil))["code"]
 	if a := s.call(gaining, "POST /domains/"+n.text+"/transfer", object{"code": code}); a.status >= http.StatusMultipleChoices {
 		s.tell("no transfer of", n.text, a.body)

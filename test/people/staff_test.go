@@ -48,7 +48,12 @@ func (s *story) note() bool {
 }
 
 func (s *story) noteAboutHolder(n *name) {
-	c, about := n.holder(), pick(s, []*name{n, n, nil, pick(s, s.liveNames())})
+	s.noteAboutHolderIn(n, pick(s, []*name{n, n, nil, pick(s, s.liveNames())}))
+}
+
+// noteAboutHolderIn quotes the holder of n in a note about a name, or with nil about her contact.
+func (s *story) noteAboutHolderIn(n, about *name) {
+	c := n.holder()
 	t, subject := s.newText(about, c), c.id
 	if about == nil {
 		t.around, t.noteOf = []*contact{c}, c.roid

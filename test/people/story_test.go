@@ -100,6 +100,7 @@ func (s *story) play() {
 		{"register", 5, s.register}, {"import", 1, s.importSheet}, {"change", 6, s.change}, {"write over", 2, s.writeOver}, {"transfer", 4, s.transfer},
 		{"sell", 4, s.sell}, {"delete", 2, s.deleteUnused}, {"apply", 3, s.apply}, {"stray payment", 1, s.payWithoutReference}, {"note", 6, s.note},
 		{"paperwork", 5, s.paperwork}, {"time", 5, s.passTime}, {"erase former", 1, s.eraseFormer}, {"leave", 3, s.leave},
+		{"privacy service", 1, s.leavePrivacyService},
 	}
 	var deck []act
 	for _, a := range acts {
