@@ -98,6 +98,8 @@ func (r *Context) endTerm(tld *registry.TLD, d *registry.Domain, dueAt, next tim
 		r.deferExpiry(d)
 	case action == ExpiryAwaitsStaff:
 		r.MoveDeadline(d, r.now.Add(staffLookInterval))
+	case r.hasInheritedLastDay(tld, d):
+		r.completeOlderMove(d)
 	default:
 		r.expire(tld, d, next)
 	}

@@ -21,3 +21,26 @@ func (r *Context) leaveWeekAtLevel10(old, next *registry.Domain, at time.Time) b
 	next.WeekGivenFor = old.ExpiresAt
 	return true
 }
+
+// hasInheritedLastDay reports whether an expired name is about to be deleted on a day that it has brought from
+// its former registrar, in a move below registry.LevelWeekToRenew. A later move would have left a week, or
+// have let the name renew.
+func (r *Context) hasInheritedLastDay(tld *registry.TLD, d *registry.Domain) bool {
+	wasMovedExpired := d.TransferredAt.After(d.ExpiresAt) && !d.TransferredAt.After(d.ExpiryGraceEndsAt)
+	if !wasMovedExpired || !r.Has(registry.LevelWeekToRenew) {
+		return false
+	}
+	untold := *d
+	untold.ExpiryGraceEndsAt = time.Time{}
+	return d.ExpiryGraceEndsAt.Before(d.TransferredAt.Add(timeToRenew)) || ExpiryOf(&r.tx.ReadTx, tld, &untold).Action == ExpiryRenews
+}
+
+// completeOlderMove decides the expiry of a name as if it came to its registrar now.
+func (r *Context) completeOlderMove(d *registry.Domain) {
+	next := *d
+	mustTellLastDay := r.decideExpiryAgain(&next, r.now)
+	r.putDomain(d, &next)
+	if mustTellLastDay {
+		r.tellOfLastDay(&next)
+	}
+}
