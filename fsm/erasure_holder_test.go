@@ -75,3 +75,34 @@ func TestRestoreErasesTheApplicationOfAnErasedContact(t *testing.T) {
 		restored.requireSound()
 	}
 }
+
+func TestRestoreErasesEveryApplicationThatLedToAContact(t *testing.T) {
+	const settings = `, "portal_enabled": true, "portal_applications": true, "portal_payment": "By bank transfer."`
+	const first, second = "K7M2QX9ABC", "K7M2QX9ABD"
+	apply := func(w *world, id string) {
+		w.must(fmt.Sprintf(`system portal_request {"id": %q, "kind": "application", "language": "en", "name": "%s.example", "address": "secretword@mail.test",
+			"holder": {"postal": {"type": "int", "name": "Secretword", "city": "Bern", "country_code": "CH"}}}`, id, strings.ToLower(id)))
+	}
+	lost, restored := verifyingWorld(t, settings), verifyingWorld(t, settings)
+	for _, w := range []*world{lost, restored} {
+		w.must(`operator registrar_create {"id": "nic", "roid": "RN", "currency": "EUR", "tlds": ["example"], "house": true, "opening_deposit_minor": 100000}`)
+		w.createNamedContact("reg-a", "wk7m2qx9abc", "Somebody Else", "") // so that the applicant's id gets a suffix
+		w.tickAll()
+		apply(w, first)
+		apply(w, second)
+	}
+	for _, id := range []string{first, second} { // the second one finds her contact
+		lost.must(fmt.Sprintf(`system mail_step {"step": "BEGIN", "notices": [{"recipient": "request:%s", "kind": "apply", "queued_at_ms": %d,
+			"link_sha256": %q}]}`, id, lost.now.UnixMilli(), base64.StdEncoding.EncodeToString(registry.LinkHash("secret", "secretword@mail.test"))))
+		lost.must(fmt.Sprintf(`system portal_confirm {"id": %q, "secret": "secret"}`, id))
+		lost.must(fmt.Sprintf(`operator! portal_decide {"id": %q, "decision": "APPROVE"}`, id))
+		lost.must(fmt.Sprintf(`operator! domain_server_delete {"name": "%s.example", "now": true}`, strings.ToLower(id)))
+	}
+	lost.passDays(40)
+	lost.erase("wk7m2qx9abc-2")
+	lost.requireNoRowWith("secretword")
+	restored.repeatErasuresOf(lost)
+	restored.requireNoRowWith("secretword")
+	restored.requireRowWith("Somebody Else")
+	restored.requireSound()
+}

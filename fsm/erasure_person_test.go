@@ -105,7 +105,7 @@ func TestErasureIsFinishedInAContactThatWasLeftOut(t *testing.T) {
 	w.erase(string(copied))
 	w.requireNoRowWith("mrk")
 	w.requireRowWith("bob@host.test", "bob-again@host.test")
-	w.requireRefusal(fmt.Sprintf(`operator! contact_erase {"id": %q}`, copied), "may be another person's, and stays")
+	w.requireNoPlan(&fsmpb.ContactErase{Id: string(copied)}, "may be another person's, and stays")
 	w.requireSound()
 }
 

@@ -4,7 +4,7 @@ import "cadastre/registry"
 
 // tableContactOrigin is written from registry.LevelContactOrigins on. The site forgets a request some
 // weeks after its end, but a backup may still have it with the person's data.
-const tableContactOrigin table = 0xf8 // ROID of a contact, id of a request on the site → place in the log
+const tableContactOrigin table = 0x2f // ROID of a contact, id of a request on the site → place in the log
 
 // ContactOrigin is a request on the site whose data became a contact, or were those of a contact.
 type ContactOrigin struct {

@@ -15,7 +15,7 @@ import (
 // contact finds it under its subject.
 
 // tablePassedOn has rows only until the last job that shares a search has ended.
-const tablePassedOn table = 0xf7 // digest of a subject, key of a record
+const tablePassedOn table = 0x2e // digest of a subject, key of a record
 
 const (
 	// largeEntryChanges is the number of changes above which a search remembers that it has read a log

@@ -134,7 +134,8 @@ func (w *world) observe(tx *store.ReadTx, e *event) {
 			e.rows = append(e.rows, *row)
 		}
 	}
-	if len(e.objects) > 0 && e.command.GetActor().GetKind() != fsmpb.ActorKind_ACTOR_KIND_REGISTRAR {
+	isOfRegistrar := e.command.GetActor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR
+	if len(e.objects) > 0 && (!isOfRegistrar || e.command.GetDomainTransferApprove() != nil) {
 		w.readMessages(tx, e)
 	}
 }

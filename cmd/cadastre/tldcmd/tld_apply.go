@@ -35,7 +35,8 @@ func newTLDApplyCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Long: `Compares the file with the current policy, shows the difference and asks before it changes anything.
 With "-f -" it reads standard input, which needs --yes. It lists prices that have no effect because
 price_changes already override them. It warns about settings that are allowed but risky; with
---strict it refuses them. If the rules on labels or registrants change, it counts the registered names
+--strict it refuses them. It also warns of a name server under a customer's name on another level.
+If the rules on labels or registrants change, it counts the registered names
 that do not meet them. Those names stay, and can be renewed.
 
 The file replaces the whole policy: a key that it leaves out gets its default. Only
