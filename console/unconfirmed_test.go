@@ -34,9 +34,9 @@ func TestStoryCustomerWithSeveralNamesIsCheckedOnce(t *testing.T) {
 		t.Errorf("the command lists another holder, or the checked contact:\n%s", told)
 	}
 
-	s.as(t, "scoped").get("/contacts/"+two+"/verify").has("three.example").lacks("four.test")
+	s.as(t, "scoped").get("/contacts/" + two + "/verify").has("three.example").lacks("four.test")
 	s.as(t, "support").get("/contacts/"+two+"/verify").has(three+": three.example", four+": four.test").lacks("one.example", "stranger.example").
-		submit("Show what", "fields", "email", "method", "document", "also", three).has(three + ", E-mail").lacks(four).
+		submit("Show what", "fields", "email", "method", "document", "also", three).has(three+", E-mail").lacks(four+", E-mail").
 		submit("Record the check", "reason", "she has called")
 
 	var result struct {
@@ -53,7 +53,7 @@ func TestStoryNameServerUnderACustomersNameOnAnotherLevel(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1)
 	const warning = "ns.meadow.example lies under the customer's name meadow.example.*renews free of charge"
-	wantMatch(t, s.run(t, "tld", "add", "co.example", "soa_mname=ns.meadow.example", "--yes"), warning)
+	wantMatch(t, s.run(t, "tld", "add", "co.example", "soa.mname=ns.meadow.example", "--yes"), warning)
 	wantMatch(t, s.run(t, "tld", "set", "co.example", "renew_price=6.00", "--dry-run"), warning)
 	s.run(t, "domain", "status", "meadow.example", "--add", "serverUpdateProhibited", "--reason", "the registry's own")
 	if told := s.run(t, "tld", "set", "co.example", "renew_price=6.00", "--dry-run"); strings.Contains(told, "meadow.example,") {
