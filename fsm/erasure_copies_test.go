@@ -136,8 +136,8 @@ func TestWhichCopiesOfASharedContactAreThePersons(t *testing.T) {
 
 func TestNamesakesCopyOfACopyStays(t *testing.T) {
 	p := newPortfolio(t, 2)
-	p.write(0, written{"Anna Berg", "Elm Road 1", "mrkanna@mail.test", ""})
-	p.write(1, written{"Anna Berg", "Oak Lane 2", "namesake@mail.test", ""})
+	p.write(0, written{"Anna Berg", "", "mrkanna@mail.test", ""}) // both keep the service's postal address
+	p.write(1, written{"Anna Berg", "", "namesake@mail.test", ""})
 	for n := range 2 {
 		p.MustApply(withReason(p.Command(fmt.Sprintf(`staff domain_server_transfer {"name": %q, "to": "reg-a"}`, portfolioName(n)))))
 		p.Must(fmt.Sprintf(`reg-a domain_update {"name": %q, "registrant": "shared"}`, portfolioName(n)))

@@ -127,6 +127,7 @@ func (c *candidate) createdAt(tx *store.ReadTx) (place registry.LogPlace) {
 // more of the person's data than the name.
 func (f *family) searchOtherCopies() (hasGrown bool) {
 	f.namesakes = map[registry.ROID]string{}
+	predecessors := f.predecessors()
 	for _, roid := range f.all {
 		if f.member[roid] != nil || f.room < 0 {
 			continue
@@ -136,8 +137,7 @@ func (f *family) searchOtherCopies() (hasGrown bool) {
 		if alike < 0 {
 			continue
 		}
-		first := c.versions[len(c.versions)-1].Contact
-		if slices.ContainsFunc(c.versions, func(v privacy.ContactVersion) bool { return f.person.isSurely(v.Contact, first) }) {
+		if slices.ContainsFunc(c.versions, func(v privacy.ContactVersion) bool { return f.person.isSurely(v.Contact, predecessors) }) {
 			f.join(c)
 			hasGrown = true
 		} else {
@@ -145,4 +145,19 @@ func (f *family) searchOtherCopies() (hasGrown bool) {
 		}
 	}
 	return hasGrown
+}
+
+// predecessors returns what is known of those whom the members described when they were made, if that
+// was not the person.
+func (f *family) predecessors() *Person {
+	others := &Person{}
+	for _, c := range f.members {
+		if len(c.versions) == 0 {
+			continue
+		}
+		if first := c.versions[len(c.versions)-1]; !first.IsOwn && !f.person.Compare(first.Contact).MayBeSame() {
+			others.Add(first.Contact)
+		}
+	}
+	return others
 }

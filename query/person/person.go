@@ -129,24 +129,19 @@ func (p *Person) Compare(c *registry.Contact) Likeness {
 }
 
 // isSurely reports whether a contact has the person's identity number, or their name together with
-// their postal or e-mail address. The contact began as first. If that was somebody else, a single
-// address that it has kept since then is not the person's: a registrar may leave that of a privacy
-// service in the contacts of all its customers.
-func (p *Person) isSurely(c, first *registry.Contact) bool {
+// their postal or e-mail address. A single address that others have had before does not count: a
+// registrar may leave that of a privacy service in the contacts of all its customers.
+func (p *Person) isSurely(c *registry.Contact, others *Person) bool {
 	l := p.Compare(c)
 	if !l.MayBeSame() || l.Sign == number {
 		return l.MayBeSame()
-	}
-	inherited := &Person{}
-	if !p.Compare(first).MayBeSame() {
-		inherited.Add(first)
 	}
 	shared := map[string]bool{}
 	for _, t := range traitsOf(c) {
 		if (t.kind != address && t.kind != street) || !p.known[t] {
 			continue
 		}
-		if !inherited.known[t] {
+		if !others.known[t] {
 			return true
 		}
 		shared[t.kind] = true

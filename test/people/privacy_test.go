@@ -24,10 +24,11 @@ func (s *story) leavePrivacyService() bool {
 	namesake.first = p.first
 	namesake.last = p.last
 	if s.chance(50) { // the registrar leaves the service's postal address in the copies
-		for _, customer := range []*person{p, namesake} {
-			customer.street = service.street
-			customer.postalCode = service.postalCode
-			customer.city = service.city
+		street, postalCode, city := s.mark(nil), s.mark(nil), s.mark(nil)
+		for _, each := range []*person{service, p, namesake} {
+			each.street = street
+			each.postalCode = postalCode
+			each.city = city
 		}
 	}
 	shared := s.contactFor(service, registrarA)
