@@ -111,15 +111,15 @@ func TestWhichCopiesOfASharedContactAreThePersons(t *testing.T) {
 		person, other written
 		isSame        bool
 	}{
-		"name and address":       {anna, written{"Anna Berg", "Elm road, 1", "other@mail.test", ""}, true},
-		"name and mailbox":       {anna, written{"anna berg", "Oak Lane 2", "Anna@mail.test", ""}, true},
-		"identity number":        {written{"Anna Berg", "", "", "11"}, written{"A. Dahl", "", "", "11"}, true},
-		"only the name":          {anna, written{"Anna Berg", "Oak Lane 2", "other@mail.test", ""}, false},
-		"address and mailbox":    {anna, written{"Bert Berg", "Elm Road 1", "anna@mail.test", ""}, false},
-		"another number":         {written{"Anna Berg", "", "a@mail.test", "11"}, written{"Anna Berg", "", "a@mail.test", "22"}, false},
-		"the service's address":  {written{"Anna Berg", "", "a@mail.test", ""}, written{"Anna Berg", "", "b@mail.test", ""}, false},
-		"the service's mailbox":  {written{"Anna Berg", "Elm Road 1", "", ""}, written{"Anna Berg", "Oak Lane 2", "", ""}, false},
-		"nothing else different": {written{"Anna Berg", "", "", ""}, written{"Anna Berg", "", "", ""}, true},
+		"name and address":      {anna, written{"Anna Berg", "Elm road, 1", "other@mail.test", ""}, true},
+		"name and mailbox":      {anna, written{"anna berg", "Oak Lane 2", "Anna@mail.test", ""}, true},
+		"identity number":       {written{"Anna Berg", "", "", "11"}, written{"A. Dahl", "", "", "11"}, true},
+		"only the name":         {anna, written{"Anna Berg", "Oak Lane 2", "other@mail.test", ""}, false},
+		"address and mailbox":   {anna, written{"Bert Berg", "Elm Road 1", "anna@mail.test", ""}, false},
+		"another number":        {written{"Anna Berg", "", "a@mail.test", "11"}, written{"Anna Berg", "", "a@mail.test", "22"}, false},
+		"the service's address": {written{"Anna Berg", "", "a@mail.test", ""}, written{"Anna Berg", "", "b@mail.test", ""}, false},
+		"the service's mailbox": {written{"Anna Berg", "Elm Road 1", "", ""}, written{"Anna Berg", "Oak Lane 2", "", ""}, false},
+		"both of the service's": {written{"Anna Berg", "", "", ""}, written{"Anna Berg", "", "", ""}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newPortfolio(t, 2)

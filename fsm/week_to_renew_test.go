@@ -203,3 +203,15 @@ func TestGainingRegistrarIsToldOfADeadlineForVerification(t *testing.T) {
 		})
 	}
 }
+
+func TestMovedNameGoesOnTheDayThatItsNewRegistrarWasTold(t *testing.T) {
+	s := newScenario(t, `"auto_renew": false, "expiry_grace_days": 30`)
+	s.register("one.example")
+	s.jump(s.domain("one.example").ExpiresAt.Add(days(28)).Sub(s.now))
+	s.do(askForOne)
+	lastDay := s.toldLastDay("reg-a", "one.example")
+	s.do(`operator! domain_server_transfer {"name": "one.example", "to": "reg-b"}`)
+	want(s, "day of the former registrar", s.toldLastDay("reg-a", "one.example"), lastDay)
+	s.setPolicy(`"auto_renew": true`)
+	s.wantDeletionAt("one.example", s.toldLastDay("reg-b", "one.example"))
+}

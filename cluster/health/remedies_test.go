@@ -26,7 +26,7 @@ var untriedRemedies = map[string][]string{
 		"TrademarkReportsLate", "TrademarkReportsRejected", "ClosingWaits", "ZoneNotPublished", "SignaturesNotRenewed",
 		"SignaturesExpire", "DNSServerFailures", "TransfersFail", "Unconfirmed", "PlanStopped", "TLDFollows",
 		"WebhookFails", "DataRequestOverdue", "ChangeSurge", "RegistrarChangesHeld", "TLDRemoval", "Deposit",
-		"SecondaryBehind", "SecondariesUnknown", "BackupUnusable", "NamesWaitForBooks", "NamesWithoutHolder",
+		"SecondaryBehind", "SecondariesUnknown", "BackupUnusable", "NamesWaitForBooks", "NamesWithoutHolder", "ErasureSlow",
 	},
 	"the command is a stopgap, and the finding stays": {"NoBackups", "BackupStale", "TokenOutOfReach"},
 	"the command is due only after hours or days of the machine's clock": {

@@ -428,7 +428,7 @@ groups:
           description: "The node has not rewritten its files within a week of an erasure. Check its free disk space, and read its log. See docs/operators/backup.md."
 
       - alert: CadastreErasureSlow
-        expr: max by (job) (cadastre_erasure_oldest_seconds) > 24 * 3600
+        expr: max by (job) (cadastre_erasure_oldest_seconds) > 86400
         labels: {severity: warning}
         annotations:
           summary: "an erasure has not ended after a day"

@@ -373,7 +373,7 @@ func (r *Context) decideTransfer(
 	tld *registry.TLD, d *registry.Domain, to registry.RegistrarID, registrant registry.ContactID, change registry.Change,
 ) *registry.Transfer {
 	if d.Transfer.IsPending() {
-		d = r.FailDomainTransfer(d, registry.TransferServerCancelled, r.now)
+		d = r.cancelForMove(d)
 	}
 	transfer := r.handedOver(d, to)
 	r.changeSponsor(d, to, r.now, func(next *registry.Domain) {

@@ -57,11 +57,20 @@ func (r *Context) FailDomainTransfer(d *registry.Domain, status registry.Transfe
 	return r.failTransfer(d, status, at, r.leaveWeekAfterFailure)
 }
 
+// cancelForMove ends the transfer of a name that goes to another registrar in the same command. The
+// week to renew is then that registrar's.
+func (r *Context) cancelForMove(d *registry.Domain) *registry.Domain {
+	if !r.Has(registry.LevelWeekToRenew) {
+		return r.FailDomainTransfer(d, registry.TransferServerCancelled, r.now)
+	}
+	return r.failTransfer(d, registry.TransferServerCancelled, r.now, leaveNoWeek)
+}
+
 // weekRule gives the new version of a name whose transfer has failed time to renew, and reports
 // whether that moves its last day.
 type weekRule func(old, next *registry.Domain, at time.Time) (hasMoved bool)
 
-// leaveNoWeek is the weekRule for a name that is being deleted.
+// leaveNoWeek is the weekRule for a name that is being deleted or moved.
 func leaveNoWeek(_, _ *registry.Domain, _ time.Time) bool { return false }
 
 // failTransfer is FailDomainTransfer for a caller who chooses the rule.

@@ -23,8 +23,8 @@ func (r *Context) leaveWeekAtLevel10(old, next *registry.Domain, at time.Time) b
 }
 
 // hasInheritedLastDay reports whether an expired name is about to be deleted on a day that it has brought from
-// its former registrar, in a move below registry.LevelWeekToRenew. A later move would have left a week, or
-// have let the name renew.
+// its former registrar, in a move below registry.LevelWeekToRenew. Such a day leaves less than a week, or
+// keeps the name from renewing. A later move has also set PeriodsAsOf.
 func (r *Context) hasInheritedLastDay(tld *registry.TLD, d *registry.Domain) bool {
 	wasMovedExpired := d.TransferredAt.After(d.ExpiresAt) && !d.TransferredAt.After(d.ExpiryGraceEndsAt)
 	if !wasMovedExpired || !r.Has(registry.LevelWeekToRenew) {
@@ -32,7 +32,8 @@ func (r *Context) hasInheritedLastDay(tld *registry.TLD, d *registry.Domain) boo
 	}
 	untold := *d
 	untold.ExpiryGraceEndsAt = time.Time{}
-	return d.ExpiryGraceEndsAt.Before(d.TransferredAt.Add(timeToRenew)) || ExpiryOf(&r.tx.ReadTx, tld, &untold).Action == ExpiryRenews
+	wouldRenew := d.PeriodsAsOf.Before(d.TransferredAt) && ExpiryOf(&r.tx.ReadTx, tld, &untold).Action == ExpiryRenews
+	return wouldRenew || d.ExpiryGraceEndsAt.Before(d.TransferredAt.Add(timeToRenew))
 }
 
 // completeOlderMove decides the expiry of a name as if it came to its registrar now.

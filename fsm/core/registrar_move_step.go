@@ -144,7 +144,7 @@ func (r *Context) moveDomain(move *store.RegistrarMove, d *registry.Domain) bool
 		return true
 	}
 	if d.Transfer.IsPending() && d.Transfer.Requester == move.To {
-		d = r.FailDomainTransfer(d, registry.TransferServerCancelled, r.now)
+		d = r.cancelForMove(d)
 	}
 	tld, found := r.tx.TLD(d.TLD)
 	if !found {

@@ -119,7 +119,7 @@ func (r *Context) takeVariantsAlong(tld *registry.TLD, moved *registry.Domain, v
 			continue
 		}
 		if variant.Transfer.IsPending() { // The name became a variant after transfers of both names were requested.
-			variant = r.FailDomainTransfer(variant, registry.TransferServerCancelled, r.now)
+			variant = r.cancelForMove(variant)
 		}
 		transfer := r.handedOver(variant, moved.Sponsor)
 		transfer.RequestedAt = moved.Transfer.RequestedAt

@@ -56,11 +56,11 @@ func (r *Context) decideExpiryAgain(next *registry.Domain, at time.Time) (mustTe
 	next.ExpiryGraceEndsAt = time.Time{}
 	next.ExpiryWaits = false
 	next.WeekGivenFor = time.Time{}
+	if !next.ExpiresAt.After(at) { // no later period begins before the move, such as the grace period of a renewal
+		next.PeriodsAsOf = Later(next.PeriodsAsOf, at)
+	}
 	action := ExpiryOf(&r.tx.ReadTx, tld, next).Action
 	if action == ExpiryRenews {
-		if !next.ExpiresAt.After(at) { // the grace period of the next tick's renewal begins now
-			next.PeriodsAsOf = Later(next.PeriodsAsOf, at)
-		}
 		return false
 	}
 	weekEnd := at.Add(timeToRenew)

@@ -64,7 +64,7 @@ func eraseForgotten(ctx *core.Context, id string, erase func(*registry.PortalReq
 // EraseOriginsOf implements privacy.SiteRequests, for the requests that noteOrigin has recorded.
 func (Customers) EraseOriginsOf(ctx *core.Context, e *registry.Erasure, erase func(*registry.PortalRequest)) {
 	for _, origin := range ctx.Tx().ContactOrigins(e.ROID) {
-		if slices.Contains(e.FieldsAt(origin.Place), registry.AllFields) {
+		if len(e.FieldsAt(origin.Place)) > 0 {
 			eraseForgotten(ctx, origin.Request, erase)
 		}
 	}

@@ -141,10 +141,29 @@ func (f *family) searchOtherCopies() (hasGrown bool) {
 			f.join(c)
 			hasGrown = true
 		} else {
-			f.namesakes[roid] = f.person.Compare(c.versions[alike].Contact).doubt()
+			f.namesakes[roid] = f.doubtAbout(c, f.person.Compare(c.versions[alike].Contact))
 		}
 	}
 	return hasGrown
+}
+
+// doubtAbout says why a contact that is like the person stays, and how to erase it. It names the
+// versions, because the whole contact includes that of the stranger from whom it was copied.
+func (f *family) doubtAbout(c *candidate, like Likeness) string {
+	var numbers []int
+	for i, v := range slices.Backward(c.versions) {
+		if f.person.Compare(v.Contact).MayBeSame() {
+			numbers = append(numbers, len(c.versions)-i)
+		}
+	}
+	if len(numbers) == 0 {
+		return otherNumberRemark(like)
+	}
+	remark := "the " + like.Sign + " is the same, but no address that is only this person's; if it is theirs, add"
+	for _, versions := range privacy.VersionRanges(numbers) {
+		remark += " --take " + string(c.roid) + ":" + versions
+	}
+	return remark
 }
 
 // predecessors returns what is known of those whom the members described when they were made, if that

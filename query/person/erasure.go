@@ -262,7 +262,7 @@ func (c *candidate) recognise(person *Person) (hasMarked bool) {
 		if l := person.Compare(v.Contact); !v.IsOwn && l.Sign != "" && l.HasOtherNumber {
 			namesake.Add(v.Contact)
 			if c.remark == "" {
-				c.remark = l.doubt()
+				c.remark = otherNumberRemark(l)
 			}
 		}
 	}
@@ -284,6 +284,10 @@ func (c *candidate) recognise(person *Person) (hasMarked bool) {
 		person.Add(v.Contact)
 	}
 	return hasMarked
+}
+
+func otherNumberRemark(l Likeness) string {
+	return "the " + l.Sign + " is the same, but the identity number differs"
 }
 
 func isOwn(v privacy.ContactVersion) bool { return v.IsOwn }

@@ -103,14 +103,6 @@ type Likeness struct {
 // MayBeSame reports whether they may be one person. Different identity numbers outweigh every sign.
 func (l Likeness) MayBeSame() bool { return l.Sign != "" && !l.HasOtherNumber }
 
-// doubt says why a contact that shares a sign with the person is not taken for theirs.
-func (l Likeness) doubt() string {
-	if l.HasOtherNumber {
-		return "the " + l.Sign + " is the same, but the identity number differs"
-	}
-	return "the " + l.Sign + " is the same, but the address is not; if it is the person's, add it with --take"
-}
-
 // Compare is the one place that decides whether a contact may be the person.
 func (p *Person) Compare(c *registry.Contact) Likeness {
 	shared := map[string]bool{}
@@ -129,22 +121,10 @@ func (p *Person) Compare(c *registry.Contact) Likeness {
 }
 
 // isSurely reports whether a contact has the person's identity number, or their name together with
-// their postal or e-mail address. A single address that others have had before does not count: a
-// registrar may leave that of a privacy service in the contacts of all its customers.
+// their postal or e-mail address. An address that others have had before does not count: a registrar
+// may leave that of a privacy service in the contacts of all its customers.
 func (p *Person) isSurely(c *registry.Contact, others *Person) bool {
+	isOwnAddress := func(t trait) bool { return (t.kind == address || t.kind == street) && p.known[t] && !others.known[t] }
 	l := p.Compare(c)
-	if !l.MayBeSame() || l.Sign == number {
-		return l.MayBeSame()
-	}
-	shared := map[string]bool{}
-	for _, t := range traitsOf(c) {
-		if (t.kind != address && t.kind != street) || !p.known[t] {
-			continue
-		}
-		if !others.known[t] {
-			return true
-		}
-		shared[t.kind] = true
-	}
-	return shared[address] && shared[street]
+	return l.MayBeSame() && (l.Sign == number || slices.ContainsFunc(traitsOf(c), isOwnAddress))
 }

@@ -1,6 +1,9 @@
 package people
 
-import "strings"
+import (
+	"regexp"
+	"strings"
+)
 
 // These persons are not among story.people, so that no other act erases them.
 
@@ -51,22 +54,36 @@ func (s *story) leavePrivacyService() bool {
 		s.newAddress(p)
 	}
 	hers = append(hers, bring(p))
+	var doubtful *contact
+	if s.chance(50) { // this one has only her name, so staff have to add it
+		s.move(p)
+		s.newAddress(p)
+		hers = append(hers, bring(p))
+		doubtful = hers[2].holder()
+	}
 	for _, n := range []*name{other, hers[0]} { // a copy of her own version needs only her name
 		customer := n.holder().person
+		customer.details = n.holder().details
 		if s.chance(50) && s.transferTo(n, registrarA) {
 			s.move(customer)
 		}
 		s.newAddress(customer)
 		s.update(n.holder(), customer)
 	}
-	asked := pick(s, hers).holder()
+	asked := pick(s, hers[:2]).holder()
 	s.noteAboutHolderIn(hers[1], hers[1])
 	s.advance(moment)
 	for _, n := range hers {
 		s.must(n.sponsor, "PATCH /domains/"+n.text, s.chooseRoles(n, s.contactFor(stranger, n.sponsor)))
 	}
 	s.finishPaperwork()
-	s.erase(asked.roid)
+	args := []string{asked.roid}
+	if doubtful != nil {
+		plan := s.MustCLI("contact", "erase", asked.roid, "--reason", "a request", "--dry-run")
+		advice := regexp.MustCompile("--take " + regexp.QuoteMeta(doubtful.roid) + `:[\d-]+`).FindString(plan)
+		args = append(args, strings.Fields(advice)...)
+	}
+	s.erase(args...)
 	p.isErased = true
 	s.follow()
 	for _, c := range where(s.contacts, func(c *contact) bool { return c.origin == shared }) {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -75,41 +76,44 @@ func (f *verifyFlags) summary(id string, fields []string) string {
 // record records the check for each of the contacts. One that is refused, or waits for a second
 // person, does not hold up the others.
 func (f *verifyFlags) record(ctx context.Context, a *cli.App, client *cli.Client, verify *fsmpb.ContactVerify, ids []string) error {
-	var results []*fsmpb.Result
-	var recorded, lines []string
+	var last *fsmpb.Result
+	var recorded, waiting, lines []string
 	var failures []error
 	for _, id := range ids {
 		verify.Id = id
 		result, err := client.Commit(ctx, &fsmpb.Command{Reason: f.reason, Body: &fsmpb.Command_ContactVerify{ContactVerify: verify}})
-		if err != nil && len(ids) > 1 {
-			err = fmt.Errorf("%s: %w", id, err)
-		}
-		if err != nil {
-			failures = append(failures, err)
+		if err == nil {
+			last = result
+			recorded = append(recorded, id)
+			lines = append(lines, f.summary(id, result.GetCheckedFields()))
 			continue
 		}
-		results = append(results, result)
-		recorded = append(recorded, id)
-		lines = append(lines, f.summary(id, result.GetCheckedFields()))
+		if errors.Is(err, registry.CodeSecondPerson) {
+			waiting = append(waiting, id)
+		}
+		if len(ids) > 1 {
+			err = fmt.Errorf("%s: %w", id, err)
+		}
+		failures = append(failures, err)
 	}
 	others := []unconfirmedContact{}
-	err := errors.Join(failures...)
-	if !f.failed && (len(recorded) > 0 || errors.Is(err, registry.CodeSecondPerson)) {
+	if checked := slices.Concat(recorded, waiting); !f.failed && len(checked) > 0 {
 		var text []string
-		others, text = listUnconfirmed(ctx, client, ids)
+		others, text = listUnconfirmed(ctx, client, checked)
 		lines = append(lines, text...)
 	}
-	if err != nil {
-		for _, line := range lines {
-			a.Printf("%s\n", line)
-		}
-		return err
+	if len(recorded) > 0 {
+		failures = append(failures, a.PrintResult(map[string]any{
+			"contact": recorded[0], "contacts": recorded, "until": f.until, "evidence_sha256": fmt.Sprintf("%x", verify.GetEvidenceSha256()),
+			"fields": cli.NonNil(last.GetCheckedFields()), "failed": f.failed, "raft_index": last.GetIndex(), "unconfirmed": others,
+		}, strings.Join(lines, "\n")))
+	} else if len(lines) > 0 && !a.JSON {
+		a.Printf("%s\n", strings.Join(lines, "\n"))
 	}
-	return a.PrintResult(map[string]any{
-		"contact": ids[0], "contacts": recorded, "until": f.until, "evidence_sha256": fmt.Sprintf("%x", verify.GetEvidenceSha256()),
-		"fields": cli.NonNil(results[0].GetCheckedFields()), "failed": f.failed, "raft_index": results[len(results)-1].GetIndex(),
-		"unconfirmed": others,
-	}, strings.Join(lines, "\n"))
+	if len(ids) == 1 {
+		return failures[0]
+	}
+	return errors.Join(failures...)
 }
 
 func newContactVerifyCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
