@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"slices"
 	"strings"
 )
 
@@ -91,6 +92,21 @@ func (s *story) change() bool {
 func (s *story) update(c *contact, p *person) {
 	s.must(c.sponsor, "PATCH /contacts/"+c.id, p.contact(""))
 	s.write(c, version{p.details, p})
+	// At the house registrar, a contact whose name and e-mail address have both changed may count as a new
+	// holder, who takes over all roles.
+	hasNewName := slices.ContainsFunc(c.versions, func(v version) bool { return v.fullName() != p.fullName() })
+	hasNewAddress := slices.ContainsFunc(c.versions, func(v version) bool { return v.email != p.email })
+	if c.sponsor != house || !hasNewName || !hasNewAddress {
+		return
+	}
+	for _, n := range where(s.liveNames(), func(n *name) bool { return n.holder() == c }) {
+		_, ids := s.readName(n)
+		for role, id := range ids {
+			if strings.EqualFold(id, c.id) {
+				n.roles[role] = c
+			}
+		}
+	}
 }
 
 // writeOver sells a name as some registrars do: by writing the buyer into the seller's contact.
