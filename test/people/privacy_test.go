@@ -79,7 +79,7 @@ func (s *story) leavePrivacyService() bool {
 	s.finishPaperwork()
 	args := []string{asked.roid}
 	if doubtful != nil {
-		plan := s.MustCLI("contact", "erase", asked.roid, "--reason", "a request", "--dry-run")
+		plan := s.CLI("contact", "erase", asked.roid, "--reason", "a request", "--dry-run").Stderr
 		advice := regexp.MustCompile("--take " + regexp.QuoteMeta(doubtful.roid) + `:[\d-]+`).FindString(plan)
 		args = append(args, strings.Fields(advice)...)
 	}
