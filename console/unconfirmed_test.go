@@ -53,10 +53,10 @@ func TestStoryNameServerUnderACustomersNameOnAnotherLevel(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1)
 	const warning = "ns.meadow.example lies under the customer's name meadow.example.*renews free of charge"
-	wantMatch(t, s.run(t, "tld", "add", "co.example", "soa.mname=ns.meadow.example", "--yes"), warning)
-	wantMatch(t, s.run(t, "tld", "set", "co.example", "renew_price=6.00", "--dry-run"), warning)
+	wantMatch(t, s.run(t, "tld", "add", "co.example", "soa.mname=ns.meadow.example", "--yes", "--json"), warning)
+	wantMatch(t, s.run(t, "tld", "set", "co.example", "renew_price=6.00", "--dry-run", "--json"), warning)
 	s.run(t, "domain", "status", "meadow.example", "--add", "serverUpdateProhibited", "--reason", "the registry's own")
-	if told := s.run(t, "tld", "set", "co.example", "renew_price=6.00", "--dry-run"); strings.Contains(told, "meadow.example,") {
+	if told := s.run(t, "tld", "set", "co.example", "renew_price=6.00", "--dry-run", "--json"); strings.Contains(told, "meadow.example,") {
 		t.Errorf("the registry's own name gets a warning:\n%s", told)
 	}
 }
