@@ -138,6 +138,7 @@ func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 		if old != nil {
 			p.Button = "Change " + counted(len(p.Rows), "setting", "settings")
 			p.Notes = append(p.Notes, tldReach(tx, old)+". The change holds for them from the moment it is made; prices and phases with a date hold from that date.")
+			req.offerSecondLevels(p, old, next, req.ownTLDs(tx), tx.FeatureLevel())
 			return policy.CheckPricesTakeEffect(old, next, req.now)
 		}
 		if _, exists := tx.TLD(next.Name); exists {

@@ -45,7 +45,7 @@ func TestStoryPagesOfOperations(t *testing.T) {
 	}{
 		{"first hour", testFirstHour}, {"rights", testOperationRights}, {"policy", testPolicyPages}, {"new TLD", testNewTLD}, {"labels", testLabelPages}, {"launch", testLaunchPages},
 		{"tokens", testTokenPages}, {"maintenance", testMaintenancePages}, {"keys", testKeyPages}, {"reports", testReportPages}, {"parking", testParkingPages},
-		{"second person", testRulesWait}, {"check", testCheckPage},
+		{"second levels", testSecondLevels}, {"second person", testRulesWait}, {"check", testCheckPage},
 	} {
 		t.Run(part.name, func(t *testing.T) { part.test(t, s) })
 	}
@@ -87,6 +87,17 @@ func testOperationRights(t *testing.T, s *site) {
 	scoped.get("/tlds.csv").is(200).lacks("test")
 	scoped.get("/reports.csv").is(200).lacks("test", "Backup")
 	auditor.get("/cluster/nodes/n9").is(404)
+}
+
+func testSecondLevels(t *testing.T, s *site) {
+	s.run(t, "tld", "add", "co.example", "--yes")
+	c := s.as(t, "operator")
+	preview := func(key, value string) *page {
+		return c.get("/tlds/example").follow("Change Prices").submit(showChanges, key, value).has("co.example has the old value of " + key)
+	}
+	preview("renew_price", "17.00").submit("Change 1 setting", "reason", "only the TLD").has("The policy of example is in force")
+	preview("restore_price", "71.00").submit("Change 1 setting", "reason", "both", "_tick", "second-levels").has("The policies of example, co.example are in force")
+	c.get("/tlds/co.example/toml").has("71.00").lacks("17.00")
 }
 
 func testPolicyPages(t *testing.T, s *site) {

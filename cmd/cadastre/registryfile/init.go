@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/cmd/cadastre/tldcmd"
 	"cadastre/internal/shellword"
 	"cadastre/registry"
 	"cadastre/registry/policy/document"
@@ -211,6 +212,9 @@ func (w *answers) write(a *cli.App, path string) error {
 	f, err := Read(a, path, ForTrial)
 	if err != nil {
 		return err
+	}
+	for _, level := range f.secondLevels {
+		tldcmd.PrintBuyers(a, level.tld)
 	}
 	next := fmt.Sprintf("Nodes in it: %d. Read it, and change what does not suit you.", len(f.Nodes))
 	if password := f.Shared.Mail.PasswordFile; password != "" {

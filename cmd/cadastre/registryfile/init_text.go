@@ -119,6 +119,9 @@ func (w *answers) writeSecondLevels(p *page) {
 		}
 		p.line("\n[[second_level]] # a copy of [tld]: add the keys in which it differs")
 		p.set("name = %s", name)
+		if w.directPrice != none {
+			p.line("# portal.applications = false # the site then does not offer its names")
+		}
 	}
 }
 

@@ -25,7 +25,8 @@ func newTLDAddCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Short: "Add a second level, such as co.example, with its parent's rules",
 		Long: `Creates a zone directly under one of your TLDs, with a copy of that TLD's policy and the settings that
 you name, as for "cadastre tld set". It shows the differences and what it leaves out, and asks first.
-Later changes of the parent do not reach the copy. The parent's house registrar gets the zone too.`,
+Later changes of the parent reach the copy only with --second-levels. The parent's house registrar
+gets the zone too.`,
 		Example: "  cadastre tld add co.example\n  cadastre tld add org.example renew_price=6.00 direct.renew_price=12.10",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -37,7 +38,7 @@ Later changes of the parent do not reach the copy. The parent's house registrar 
 			if err != nil {
 				return err
 			}
-			how.parent, err = readParent(cmd, flags, name)
+			how.parent, err = readParent(cmd, a, flags, name)
 			if err != nil {
 				return err
 			}
@@ -56,7 +57,11 @@ Later changes of the parent do not reach the copy. The parent's house registrar 
 				if err != nil {
 					return nil, err
 				}
-				return document.WithEntries(tld, values)
+				tld, err = document.WithEntries(tld, values)
+				if err == nil {
+					PrintBuyers(a, tld)
+				}
+				return tld, err
 			})
 		},
 	}
@@ -64,13 +69,16 @@ Later changes of the parent do not reach the copy. The parent's house registrar 
 	return cmd
 }
 
-func readParent(cmd *cobra.Command, flags *cli.ConnFlags, name registry.DomainName) (parent CurrentPolicy, err error) {
+func readParent(cmd *cobra.Command, a *cli.App, flags *cli.ConnFlags, name registry.DomainName) (parent CurrentPolicy, err error) {
 	if name.Labels() < 2 {
 		return parent, &cli.UsageError{Reason: fmt.Sprintf("%s is no second level: give its whole name, or start a TLD with \"cadastre tld model\"", name)}
 	}
 	err = flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) (err error) {
 		parent, err = ReadCurrentPolicy(ctx, client, name.Parent())
-		return err
+		if err != nil || parent.tld == nil {
+			return err
+		}
+		return printLackingLists(ctx, a, client, name)
 	})
 	if err == nil && parent.tld == nil {
 		err = fmt.Errorf("there is no TLD %s to start from; see: cadastre tld list", name.Parent())

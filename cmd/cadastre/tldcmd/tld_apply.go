@@ -23,6 +23,7 @@ import (
 type tldApplication struct {
 	file, reason          string
 	yes, dryRun, isStrict bool
+	withSecondLevels      bool
 	// parent is set for a new second level that starts as a copy of it.
 	parent CurrentPolicy
 }
@@ -36,8 +37,9 @@ func newTLDApplyCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 With "-f -" it reads standard input, which needs --yes. It lists prices that have no effect because
 price_changes already override them. It warns about settings that are allowed but risky; with
 --strict it refuses them. It also warns of a name server under a customer's name on another level.
-If the rules on labels or registrants change, it counts the registered names
-that do not meet them. Those names stay, and can be renewed.
+If the rules on labels or registrants change, it counts the registered names that do not meet them.
+Those names stay, and can be renewed. It names the second levels that have the old value of a changed
+setting; with --second-levels it changes them too.
 
 The file replaces the whole policy: a key that it leaves out gets its default. Only
 sacrificial_domain, contacts_at_transfer, transfer_codes and [approval] keep their current values.`,
@@ -59,7 +61,12 @@ sacrificial_domain, contacts_at_transfer, transfer_codes and [approval] keep the
 	}
 	cmd.Flags().StringVarP(&how.file, "file", "f", "", "the policy file, TOML; - reads standard input")
 	how.addFlags(cmd)
+	how.addSecondLevelsFlag(cmd)
 	return cmd
+}
+
+func (how *tldApplication) addSecondLevelsFlag(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&how.withSecondLevels, "second-levels", false, "also change the second levels that have the old value of a changed setting")
 }
 
 func (how *tldApplication) addFlags(cmd *cobra.Command) {
@@ -78,11 +85,24 @@ func (how *tldApplication) baseline(current *CurrentPolicy) *CurrentPolicy {
 	return current
 }
 
-func (how *tldApplication) apply(ctx context.Context, a *cli.App, client *cli.Client, current *CurrentPolicy, tld *registry.TLD) (*fsmpb.Result, error) {
+// apply has a timeout for each zone that it changes.
+func (how *tldApplication) apply(
+	ctx context.Context, a *cli.App, client *cli.Client, current *CurrentPolicy, tld *registry.TLD, levels []secondLevel,
+) (*fsmpb.Result, error) {
+	applying, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
+	defer cancel()
 	if how.parent.tld != nil {
-		return AddSecondLevel(ctx, a, client, tld, how.reason)
+		return AddSecondLevel(applying, a, client, tld, how.reason)
 	}
-	return current.replace(ctx, client, tld, how.reason)
+	result, err := current.replace(applying, client, tld, how.reason)
+	var waiting cli.PendingProposals
+	if !how.withSecondLevels || (err != nil && !waiting.Collect(err)) {
+		return result, err
+	}
+	if err := changeSecondLevels(ctx, client, levels, how.reason, &waiting); err != nil {
+		return nil, errors.Join(fmt.Errorf("the change of .%s is accepted, but %w", tld.Name, err), waiting.Err())
+	}
+	return result, waiting.Err()
 }
 
 // reviewAndApplyPolicy applies what next makes of the policy in force, which is nil for a new TLD. It has one timeout
@@ -138,9 +158,17 @@ func reviewAndApplyPolicy(
 	if err != nil {
 		return err
 	}
+	levels, err := readSecondLevels(reading, client, current.tld, tld)
+	if err != nil {
+		return err
+	}
+	listed, err := how.reviewSecondLevels(a, levels)
+	if err != nil {
+		return err
+	}
 	document := map[string]any{
 		"tld": tld.Name, "difference": append([]string{}, diff...), "applied": false, "price_changes_in_force": changed, "warnings": append([]string{}, warnings...),
-		"misfits": reportMisfits(ctx, a, client, current.tld, tld),
+		"misfits": reportMisfits(ctx, a, client, current.tld, tld), "second_levels": listed,
 	}
 	if len(diff) == 0 || how.dryRun {
 		return a.PrintResult(document, fmt.Sprintf("%d lines differ; nothing was changed.", len(diff)))
@@ -150,14 +178,18 @@ func reviewAndApplyPolicy(
 			return err
 		}
 	}
-	applying, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
-	defer cancel()
-	result, err := how.apply(applying, a, client, &current, tld)
+	result, err := how.apply(ctx, a, client, &current, tld, levels)
 	if err != nil {
 		return err
 	}
 	document["applied"], document["raft_index"] = true, result.GetIndex()
-	return a.PrintResult(document, fmt.Sprintf("Applied to .%s.", tld.Name))
+	applied := "Applied to ." + string(tld.Name)
+	for _, level := range listed {
+		if level.Follows {
+			applied += ", ." + string(level.TLD)
+		}
+	}
+	return a.PrintResult(document, applied+".")
 }
 
 // reportMisfits says how many registered names do not meet the next policy. It returns nil if they

@@ -40,6 +40,7 @@ the items of a list are separated by commas. docs/reference/tld-policy.md descri
 		},
 	}
 	how.addFlags(cmd)
+	how.addSecondLevelsFlag(cmd)
 	return cmd
 }
 
