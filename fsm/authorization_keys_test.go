@@ -38,6 +38,8 @@ func keyAttempts() []attempt {
 		{"zone_key_ds_seen", "a key that stands by", rightAutomatic, `{"tld": "example", "id": "` + standbyKey + `"}`},
 		{"zone_ds_missing", "a key that signs", rightSystem, `{"tld": "example", "id": "` + activeKey + `"}`},
 		{"zone_ds_missing", "a zone", rightSystem, `{"tld": "example"}`},
+		{"zone_walked", "a zone whose parent is watched", rightSystem, `{"tld": "watched"}`},
+		{"zone_walked", "another zone", rightSystem, `{"tld": "example"}`},
 		{"zone_key_ds_removed", "a spare key", rightOperator, `{"tld": "example", "id": "` + spareKey + `"}`},
 		{"zone_key_retire", "a key that stands by", rightOperator, `{"tld": "example", "id": "` + standbyKey + `"}`},
 		{"zone_hold", "a zone", rightSystem, `{"tld": "example", "base_serial": 0, "limit": "too many leave"}`},

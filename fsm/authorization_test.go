@@ -155,6 +155,7 @@ func court(t *testing.T, before string) *world {
 		`operator allocation_token_create {"token_sha256": "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAI=", "tld": "example"}`,
 		`operator disclosure_grant {"id": "GKNOWN", "requester": "court", "certificate_sha256": "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAQ=", "purpose": "case 7", "expires_at_ms": 951782400000}`,
 		"operator tld_put "+strings.NewReplacer(`spare`, `follows`, `"T3"`, `"TFOLLOWS"`).Replace(spareTLD(t)), `operator import_follow {"tld": "follows"}`,
+		"operator tld_put "+strings.NewReplacer(`spare`, `watched`, `"T3"`, `"TWATCHED"`, `"roid_suffix"`, `"signing": {"parent_server": "192.0.2.53:53"}, "roid_suffix"`).Replace(spareTLD(t)),
 		`operator reserved_load {"tld": "example", "labels": ["town"]}`, `operator! maintenance_create {"roid": "MKNOWN", `+maintenanceItem+`}`)
 	steps = append(steps, "operator"+tokenCommand("operator", "older"), "operator idn_table_load "+tableParts("known", 0)[0])
 	steps = append(steps, "system session_open "+sessionJSON("operator", "token", registry.LoginByCertificate, "certificate", ""))

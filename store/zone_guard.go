@@ -42,6 +42,8 @@ type ZoneGuard struct {
 	LongestTTLSeconds    uint32
 	// Departures are the names that left on the last days, from registry.LevelDepartures on.
 	Departures []registry.Departures
+	// Walk is kept from registry.LevelLiveZones on.
+	Walk ZoneWalk
 }
 
 // KeepsContent reports whether no change reaches the zone: its TLD is being removed, or its pause is of an earlier level.
@@ -85,6 +87,9 @@ func zoneGuardFields(f *fields, g *ZoneGuard) {
 	messages(f, 820, &g.Departures, departuresFields)
 	messages(f, 821, &g.Recent, removalsFields)
 	f.flag(1700, &g.WithholdsRemovals)
+	f.time(1706, &g.Walk.LiveSince)
+	f.time(1707, &g.Walk.FailingSince)
+	messages(f, 1708, &g.Walk.Answered, serverAddressFields)
 }
 
 func removalsFields(f *fields, r *Removals) {

@@ -187,6 +187,10 @@ func zoneGenerators() []generator {
 			k := g.zoneKey()
 			return &fsmpb.ZoneDSMissing{Tld: string(k.TLD), Id: pick(g, "", k.ID)}
 		}},
+		{"zone_walked", "keys", 1, byCluster(), func(g *dice) proto.Message {
+			answered := []*fsmpb.ServerAddress{{Name: "a.nic.example", Address: pick(g, "192.0.2.1", "2001:db8::1")}}
+			return &fsmpb.ZoneWalked{Tld: g.tld(), Answered: answered, Fails: g.oneIn(3)}
+		}},
 		{"escrow_send", "escrow", 1, keeper, func(g *dice) proto.Message {
 			return &fsmpb.EscrowSend{Tld: g.tld(), DayMs: g.now.Truncate(day).UnixMilli(), GiveUp: g.oneIn(4)}
 		}},

@@ -90,6 +90,11 @@ var commands = map[protoreflect.Name]core.Row{
 		Target:  core.About(registry.KindTLD, (*fsmpb.ZoneDSMissing).GetTld),
 		Handler: core.Handle(checkZoneDSMissing, zoneDSMissing),
 	},
+	"zone_walked": {
+		Title: "Name servers of the zone checked", Since: registry.LevelLiveZones, From: core.FromCluster, Relay: core.LeaderOnly(),
+		Target:  core.About(registry.KindTLD, (*fsmpb.ZoneWalked).GetTld),
+		Handler: core.Handle(checkZoneWalked, zoneWalked),
+	},
 }
 
 func versionOfZoneKeys(tx *store.ReadTx, command core.Command) string {

@@ -90,6 +90,9 @@ func (z *zoneCheck) published(tld *registry.TLD) {
 	if guard := z.tx.ZoneGuard(tld.Name); guard.IsCounted && guard.Delegations != delegations {
 		z.problem(WrongCounter, "count of delegations in ."+string(tld.Name), "it is %d, but there are %d", guard.Delegations, delegations)
 	}
+	if z.tx.ZoneGuard(tld.Name).Walk.IsLive() && !z.tx.MayBeLive(tld) {
+		z.problem(WrongCounter, "state of the zone ."+string(tld.Name), "it is live, although its parent is not watched or it follows another registry")
+	}
 }
 
 func (z *zoneCheck) requirePublishedAbove(owner registry.DomainName) {
