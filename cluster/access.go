@@ -30,6 +30,7 @@ func methodAccess() map[string]access {
 	member := access{kinds: []identity.Kind{identity.KindNode}, members: true}
 	methods := map[string]access{
 		clusterpb.Peer_RegistrarActivity_FullMethodName: member,
+		clusterpb.Peer_AskNameServers_FullMethodName:    member,
 
 		clusterpb.Peer_Propose_FullMethodName:   member,
 		clusterpb.Peer_ReadIndex_FullMethodName: member,

@@ -75,6 +75,8 @@ type ServerConfig struct {
 	TellHealth func(*clusterpb.NodeHealth)
 	// PublicCertificate returns what the node has from an ACME server. It may be nil.
 	PublicCertificate func(*clusterpb.PublicCertificateRequest) (*clusterpb.PublicCertificateResponse, error)
+	// AskNameServers asks the name servers of a zone from this node. It may be nil.
+	AskNameServers func(context.Context, *clusterpb.AskNameServersRequest) (*clusterpb.AskNameServersResponse, error)
 	// Activity returns what the node's EPP server remembers of a registrar; nil: nothing.
 	Activity func(registry.RegistrarID) *clusterpb.RegistrarActivityResponse
 	// MaxFeatureLevel is the highest that the program supports; 0 means that of registry.
@@ -125,6 +127,7 @@ type Server struct {
 	activity func(registry.RegistrarID) *clusterpb.RegistrarActivityResponse
 
 	publicCertificate func(*clusterpb.PublicCertificateRequest) (*clusterpb.PublicCertificateResponse, error)
+	askNameServers    func(context.Context, *clusterpb.AskNameServersRequest) (*clusterpb.AskNameServersResponse, error)
 	meter             *meter.Meter
 
 	consoleURL string
@@ -161,6 +164,7 @@ func NewServer(cfg ServerConfig) *Server {
 		activity:    cfg.Activity,
 
 		publicCertificate: cfg.PublicCertificate,
+		askNameServers:    cfg.AskNameServers,
 
 		meter:        cfg.Meter,
 		removalCheck: removalCheckInterval,

@@ -33,6 +33,7 @@ const (
 	Peer_Removed_FullMethodName           = "/cadastre.cluster.v1.Peer/Removed"
 	Peer_Status_FullMethodName            = "/cadastre.cluster.v1.Peer/Status"
 	Peer_RegistrarActivity_FullMethodName = "/cadastre.cluster.v1.Peer/RegistrarActivity"
+	Peer_AskNameServers_FullMethodName    = "/cadastre.cluster.v1.Peer/AskNameServers"
 	Peer_LastHour_FullMethodName          = "/cadastre.cluster.v1.Peer/LastHour"
 	Peer_RenewCertificate_FullMethodName  = "/cadastre.cluster.v1.Peer/RenewCertificate"
 	Peer_PublicCertificate_FullMethodName = "/cadastre.cluster.v1.Peer/PublicCertificate"
@@ -85,6 +86,8 @@ type PeerClient interface {
 	Status(ctx context.Context, in *StatusRequest, opts ...grpc.CallOption) (*StatusResponse, error)
 	// RegistrarActivity asks what a node remembers of a registrar's use of EPP.
 	RegistrarActivity(ctx context.Context, in *RegistrarActivityRequest, opts ...grpc.CallOption) (*RegistrarActivityResponse, error)
+	// AskNameServers has a voter ask the name servers at which the leader does not get one of the registry's zones.
+	AskNameServers(ctx context.Context, in *AskNameServersRequest, opts ...grpc.CallOption) (*AskNameServersResponse, error)
 	// LastHour asks for the figures and events that a node keeps in memory.
 	LastHour(ctx context.Context, in *LastHourRequest, opts ...grpc.CallOption) (*NodeHour, error)
 	// RenewCertificate is that of Admin, passed on to the node that it is about.
@@ -232,6 +235,16 @@ func (c *peerClient) RegistrarActivity(ctx context.Context, in *RegistrarActivit
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(RegistrarActivityResponse)
 	err := c.cc.Invoke(ctx, Peer_RegistrarActivity_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *peerClient) AskNameServers(ctx context.Context, in *AskNameServersRequest, opts ...grpc.CallOption) (*AskNameServersResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(AskNameServersResponse)
+	err := c.cc.Invoke(ctx, Peer_AskNameServers_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -495,6 +508,8 @@ type PeerServer interface {
 	Status(context.Context, *StatusRequest) (*StatusResponse, error)
 	// RegistrarActivity asks what a node remembers of a registrar's use of EPP.
 	RegistrarActivity(context.Context, *RegistrarActivityRequest) (*RegistrarActivityResponse, error)
+	// AskNameServers has a voter ask the name servers at which the leader does not get one of the registry's zones.
+	AskNameServers(context.Context, *AskNameServersRequest) (*AskNameServersResponse, error)
 	// LastHour asks for the figures and events that a node keeps in memory.
 	LastHour(context.Context, *LastHourRequest) (*NodeHour, error)
 	// RenewCertificate is that of Admin, passed on to the node that it is about.
@@ -577,6 +592,9 @@ func (UnimplementedPeerServer) Status(context.Context, *StatusRequest) (*StatusR
 }
 func (UnimplementedPeerServer) RegistrarActivity(context.Context, *RegistrarActivityRequest) (*RegistrarActivityResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method RegistrarActivity not implemented")
+}
+func (UnimplementedPeerServer) AskNameServers(context.Context, *AskNameServersRequest) (*AskNameServersResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method AskNameServers not implemented")
 }
 func (UnimplementedPeerServer) LastHour(context.Context, *LastHourRequest) (*NodeHour, error) {
 	return nil, status.Error(codes.Unimplemented, "method LastHour not implemented")
@@ -838,6 +856,24 @@ func _Peer_RegistrarActivity_Handler(srv interface{}, ctx context.Context, dec f
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(PeerServer).RegistrarActivity(ctx, req.(*RegistrarActivityRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Peer_AskNameServers_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(AskNameServersRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(PeerServer).AskNameServers(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Peer_AskNameServers_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(PeerServer).AskNameServers(ctx, req.(*AskNameServersRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -1252,6 +1288,10 @@ var Peer_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "RegistrarActivity",
 			Handler:    _Peer_RegistrarActivity_Handler,
+		},
+		{
+			MethodName: "AskNameServers",
+			Handler:    _Peer_AskNameServers_Handler,
 		},
 		{
 			MethodName: "LastHour",
