@@ -55,7 +55,7 @@ func (s *Service) ZoneStatus(ctx context.Context, req *clusterpb.ZoneStatusReque
 func addKeyProblems(status *clusterpb.ZoneStatus, input *dnssec.RolloverInput) {
 	for _, p := range dnssec.Problems(input) {
 		status.KeyTroubles = append(status.KeyTroubles, p.String())
-		status.KeyProblems = append(status.KeyProblems, &clusterpb.KeyProblem{Id: p.ID, Text: p.Text, Step: p.Step})
+		status.KeyProblems = append(status.KeyProblems, &clusterpb.KeyProblem{Id: p.ID, Text: p.Text, Step: p.Step, CanWait: p.CanWait})
 	}
 }
 
@@ -68,7 +68,7 @@ func zoneStatus(tx *store.ReadTx, tld *registry.TLD, leftOut []string) *clusterp
 	out := &clusterpb.ZoneStatus{
 		Tld: string(tld.Name), Serial: state.Serial, Publications: state.Publications, SignedAs: state.SignedAs,
 		Delegations: guard.Delegations, Counted: guard.IsCounted, Limit: guard.Limit, Removed: missing, MaxRemoved: most,
-		HeldAtMs: milliseconds(guard.HeldAt), DsGoneAtMs: milliseconds(guard.DSGoneAt),
+		HeldAtMs: milliseconds(guard.HeldAt), DsGoneAtMs: milliseconds(guard.DSGoneAt), LiveSinceMs: milliseconds(guard.Walk.LiveSince),
 		FirstExpiryMs: milliseconds(tx.FirstExpiry(tld.Name)), Waiting: tx.CountDirty(tld.Name) + tx.CountZoneMoves(tld.Name, store.MoveWithheld), LeftOut: leftOut,
 	}
 	if loss := policy.LargeLoss(guard.Departures, guard.Delegations, tx.Now()); loss.Lost > 0 {

@@ -253,12 +253,17 @@ func (r *Reading) zoneFindings(now time.Time, list *findingList) {
 		}
 		lossFinding(z, list)
 		for _, problem := range keyProblems(z) {
-			list.add(draft{
+			finding := draft{
 				topic: TopicKeys, kind: "ZoneKeys", detail: []string{problem.GetId()}, alert: "CadastreZoneKeys",
 				urgency: Now, about: tld,
 				text:    problem.GetText(),
 				command: problem.GetStep(),
-			})
+			}
+			if problem.GetCanWait() {
+				finding.urgency = Soon
+				finding.alert = ""
+			}
+			list.add(finding)
 		}
 		for _, record := range z.GetLeftOut() {
 			list.add(draft{topic: TopicOther, kind: "RecordLeftOut", urgency: Soon, about: tld, text: record})

@@ -39,6 +39,8 @@ type Problem struct {
 	ID string
 	// Text says what is wrong, and Step what to do next.
 	Text, Step string
+	// CanWait is set if only a routine rollover is held up.
+	CanWait bool
 }
 
 func (p Problem) String() string { return p.Text + "; " + p.Step }
@@ -80,10 +82,13 @@ func (p *planner) problemOf(k *registry.ZoneKey) (Problem, bool) {
 			p.TLD.Name, k.Tag)
 		problem := next.about(k, "the zone %s points to the key that %s key %d is to replace, as an operator said",
 			p.Parent, k.State, k.Tag)
+		problem.CanWait = !k.Emergency
 		return problem, k.State == registry.KeyReady // an active one gets there by itself
 	case !k.DSMissingAt.IsZero():
-		return p.stepToGiveDS(k).about(k, "since %s the parent does not point to %s key %d, as it should",
-			timeText(k.DSMissingAt), k.State, k.Tag), true
+		problem := p.stepToGiveDS(k).about(k, "since %s the parent does not point to %s key %d, as it should",
+			timeText(k.DSMissingAt), k.State, k.Tag)
+		problem.CanWait = k.State != registry.KeyActive && !k.Emergency
+		return problem, true
 	case k.Emergency && k.State == registry.KeyReady && !isDSSeen(k) && p.Parent == "":
 		return p.stepForStolenKey(k).about(k, "the key that key %d is to replace in an emergency is still active", k.Tag), true
 	}

@@ -188,7 +188,9 @@ func (k *Keeper) look(ctx context.Context, zone *dnssec.RolloverInput) {
 func (k *Keeper) report(zone *dnssec.RolloverInput, err error) {
 	var troubles []string
 	for _, problem := range dnssec.Problems(zone) {
-		troubles = append(troubles, problem.String())
+		if !problem.CanWait {
+			troubles = append(troubles, problem.String())
+		}
 	}
 	if err != nil {
 		troubles = append(troubles, err.Error())

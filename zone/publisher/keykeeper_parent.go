@@ -14,12 +14,9 @@ import (
 )
 
 const (
-	// parentInterval is the time between two queries to the parent while its DS set matters for the
-	// zone's next step, or after a failure.
+	// parentInterval is the time between two queries to the parent. They never end, because parents
+	// lose DS records too.
 	parentInterval = 10 * time.Minute
-	// parentRoutine is the time between two queries to the parent otherwise. They are needed
-	// because parents lose DS records too.
-	parentRoutine = 24 * time.Hour
 	// parentFresh is how recent an answer of the parent must be for a key to be removed on the
 	// strength of it.
 	parentFresh = time.Minute
@@ -87,10 +84,7 @@ func (k *Keeper) askParent(ctx context.Context, zone *dnssec.RolloverInput, plan
 		return k.recordParent(ctx, zone, answer.ids)
 	}
 	last := k.parents[zone.TLD.Name]
-	interval := parentRoutine
-	if len(plan.AskParent) > 0 || !zone.Guard.DSGoneAt.IsZero() || !last.known {
-		interval = parentInterval
-	}
+	interval := parentInterval
 	if plan.Confirm {
 		interval = parentFresh
 	}

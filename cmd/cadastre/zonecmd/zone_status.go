@@ -29,6 +29,8 @@ type ZoneStatusDocument struct {
 	Limit         string  `json:"limit,omitempty"`
 	ReleasedUntil string  `json:"released_until,omitempty"`
 	DSGoneSince   string  `json:"ds_gone_since,omitempty"`
+	// LiveSince is when a walk from the parent first ended at the registry's own data.
+	LiveSince string `json:"live_since,omitempty"`
 	// Waiting is the number of names whose changes are not published yet.
 	Waiting uint64 `json:"waiting"`
 	// KeyProblems say what is to be done about the keys.
@@ -120,7 +122,7 @@ func NewZoneStatusDocument(z *clusterpb.ZoneStatus) ZoneStatusDocument {
 	d := ZoneStatusDocument{
 		TLD: z.GetTld(), Serial: z.GetSerial(), Publications: z.GetPublications(), SignedAs: z.GetSignedAs(), Removed: z.GetRemoved(), MaxRemoved: z.GetMaxRemoved(),
 		HeldSince: cli.FormatTime(z.GetHeldAtMs()), Limit: z.GetLimit(), ReleasedUntil: cli.FormatTime(z.GetReleasedUntilMs()), DSGoneSince: cli.FormatTime(z.GetDsGoneAtMs()),
-		KeyProblems: z.GetKeyTroubles(), LeftOut: z.GetLeftOut(), Waiting: z.GetWaiting(),
+		KeyProblems: z.GetKeyTroubles(), LeftOut: z.GetLeftOut(), Waiting: z.GetWaiting(), LiveSince: cli.FormatTime(z.GetLiveSinceMs()),
 	}
 	if z.GetHasWaiting() { // an older node does not count them
 		d.Waiting = max(d.Waiting, 1)
