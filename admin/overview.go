@@ -58,6 +58,11 @@ func (s *Service) Overview(ctx context.Context, req *clusterpb.OverviewRequest) 
 		reading.Retired = retiredServers(tx)
 		reading.Ends = readEnds(tx, asked)
 		reading.Unwatched = observe.Unwatched(tx)
+		for _, tld := range tx.TLDs() {
+			if tld.IsFollowing() {
+				reading.Following = append(reading.Following, string(tld.Name))
+			}
+		}
 		reading.Unread = unread
 		if tx.ClockMode() == registry.ClockManual {
 			reading.ManualNow = tx.Now()

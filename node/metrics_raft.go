@@ -2,6 +2,7 @@ package node
 
 import (
 	"strconv"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 )
@@ -11,7 +12,7 @@ type raftDescs struct {
 	snapshots, installsSent                 *prometheus.Desc
 	lag, hashMatch, hashCompared, clockStep *prometheus.Desc
 	failed, stalled, stalls                 *prometheus.Desc
-	eppCommands                             *prometheus.Desc
+	eppCommands, machineClock               *prometheus.Desc
 }
 
 func newRaftDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *raftDescs {
@@ -22,6 +23,7 @@ func newRaftDescs(desc func(name, help string, labels ...string) *prometheus.Des
 		hashMatch:    desc("state_hash_match", "0 once this node's state hash was found to differ from the leader's, else 1."),
 		hashCompared: desc("state_hash_compared_index", "Latest index at which this node's state hash was found equal to the leader's, since it was started."),
 		clockStep:    desc("clock_step_seconds", "Seconds by which this leader's clock is ahead of registry time while it is being ignored, else 0."),
+		machineClock: desc("clock_machine_seconds", "Unix time by the clock of this node's machine."),
 		failed:       desc("node_failed", "1 once this node has left Raft after a failure and needs a restart, else 0."),
 		stalled:      desc("disk_stalled", "1 while this node is out of Raft because its disk hangs or is too slow, else 0."),
 		stalls:       desc("disk_stalls_total", "Times that this node left Raft because its disk hung or was too slow."),
@@ -48,6 +50,7 @@ func (d *raftDescs) collect(out chan<- prometheus.Metric, n *node) {
 	gauge(d.failed, boolValue(n.failure() != nil))
 	gauge(d.hashMatch, boolValue(!n.fenced.Load()))
 	gauge(d.clockStep, n.raft.ClockStep().Seconds())
+	gauge(d.machineClock, float64(time.Now().Unix()))
 	gauge(d.hashCompared, float64(stats.HashComparedIndex))
 	if status, err := n.raft.Status(); err == nil {
 		// raft's own entries are committed and never reach the state.

@@ -14,6 +14,7 @@ import (
 type transferDescs struct {
 	transfers, refused, octets, active, badSignatures, shed *prometheus.Desc
 	held, acknowledged, behind, attempts, lagging, heldBack *prometheus.Desc
+	isValidator                                             *prometheus.Desc
 }
 
 func newTransferDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *transferDescs {
@@ -28,6 +29,7 @@ func newTransferDescs(desc func(name, help string, labels ...string) *prometheus
 		acknowledged:  desc("dns_secondary_acknowledged_serial", "Last serial of which a secondary acknowledged the NOTIFY.", "secondary", "zone"),
 		behind:        desc("dns_secondary_behind", "1 while a secondary is not known to serve the current serial, else 0.", "secondary", "zone"),
 		heldBack:      desc("dns_secondary_held_back_seconds", "Time for which a validator has been behind without taking an update. It is 0 for other secondaries.", "secondary", "zone"),
+		isValidator:   desc("dns_secondary_is_validator", "1 for a secondary with the role validator, else 0.", "secondary", "zone"),
 		lagging:       desc("dns_secondaries_behind", "Zones on secondaries that are not known to serve the current serial."),
 		attempts:      desc("dns_secondary_notify_attempts", "NOTIFY messages in a row that a secondary did not acknowledge.", "secondary", "zone"),
 	}
@@ -63,6 +65,7 @@ func (d *transferDescs) collect(out chan<- prometheus.Metric, st *dnsedge.Transf
 		}
 		gauge(d.behind, boolValue(!s.IsCurrent()), name, s.Zone)
 		gauge(d.heldBack, s.HeldBack().Seconds(), name, s.Zone)
+		gauge(d.isValidator, boolValue(s.Role == dnsedge.RoleValidator), name, s.Zone)
 		gauge(d.attempts, float64(s.Attempts), name, s.Zone)
 	}
 	gauge(d.lagging, float64(lagging))
@@ -113,7 +116,7 @@ func secondaryMessages(all []dnsedge.SecondaryStatus) (out []*clusterpb.ZoneSeco
 		out = append(out, &clusterpb.ZoneSecondary{
 			Name: s.Name, Address: s.Address.String(), Zone: s.Zone, Serial: s.Serial, Acknowledged: s.Acknowledged, AcknowledgedAtMs: unixMilli(s.AcknowledgedAt),
 			Held: s.Held, HeldAtMs: unixMilli(s.HeldAt), Attempts: uint32(s.Attempts), Error: s.Error, HeldBackSeconds: uint32(s.HeldBack().Seconds()),
-			StuckSeconds: uint32(s.Stuck().Seconds()),
+			StuckSeconds: uint32(s.Stuck().Seconds()), IsValidator: s.Role == dnsedge.RoleValidator,
 		})
 	}
 	return out

@@ -14,6 +14,8 @@ import (
 	"cadastre/cluster/health"
 	"cadastre/cluster/identity"
 	"cadastre/cluster/observe"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
 	"cadastre/internal/pause"
 	"cadastre/registry"
 	"cadastre/store"
@@ -55,13 +57,50 @@ func (n *node) observeZones(ctx context.Context) {
 
 // observeParents runs while the node leads.
 func (n *node) observeParents(ctx context.Context) {
-	defer n.watch.SetObserved("parents", nil)
-	parents := observe.Parents{Store: n.store, Ask: observe.AskParent}
-	for wait := time.Duration(0); pause.For(ctx, wait) == nil; wait = health.WatchInterval {
-		if findings, err := parents.Check(ctx); err == nil {
-			n.watch.SetObserved("parents", findings)
+	publish := func(report observe.Report, err error) {
+		if err == nil { // it fails while the state is replaced
+			n.watch.SetObserved("parents", report.Findings)
+			n.watch.SetAwaited(report.Coming)
 		}
 	}
+	defer publish(observe.Report{}, nil)
+	parents := observe.Parents{Store: n.store, Ask: observe.AskParent, Network: observe.MachineNetwork(), Record: n.recordWalk}
+	parents.Network.AskOthers = func(ctx context.Context, req *clusterpb.AskNameServersRequest) [][]*clusterpb.NameServerAnswer {
+		return n.server.AskNameServersAtVoters(ctx, req, observe.AskTimeout)
+	}
+	publish(parents.Recall())
+	for wait := time.Duration(0); pause.For(ctx, wait) == nil; wait = health.WatchInterval {
+		publish(parents.Check(ctx))
+	}
+}
+
+func (n *node) recordWalk(ctx context.Context, walked *fsmpb.ZoneWalked) {
+	ctx, cancel := context.WithTimeout(ctx, health.WatchInterval)
+	defer cancel()
+	result, err := n.raft.Propose(ctx, &fsmpb.Command{
+		Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "observer"},
+		Body:  &fsmpb.Command_ZoneWalked{ZoneWalked: walked},
+	})
+	if err == nil {
+		err = fsm.ResultError(result)
+	}
+	if err != nil {
+		n.logger.Warn("what a zone's name servers have answered is not stored yet", "tld", walked.GetTld(), "error", err)
+	}
+}
+
+// askNameServers sends queries for the leader, but only about a zone whose parent is watched.
+func (n *node) askNameServers(ctx context.Context, req *clusterpb.AskNameServersRequest) (*clusterpb.AskNameServersResponse, error) {
+	var isWatched bool
+	err := n.store.View(func(tx *store.ReadTx) error {
+		tld, exists := tx.TLD(registry.DomainName(req.GetZone()))
+		isWatched = exists && tx.ParentServer(tld) != ""
+		return nil
+	})
+	if err != nil || !isWatched {
+		return &clusterpb.AskNameServersResponse{}, err
+	}
+	return &clusterpb.AskNameServersResponse{Answers: observe.MachineNetwork().Ask(ctx, req)}, nil
 }
 
 func (n *node) observeHosts(ctx context.Context) {
@@ -123,4 +162,10 @@ func collectObserved(out chan<- prometheus.Metric, desc *prometheus.Desc, findin
 	for _, kind := range observe.Kinds() {
 		gauges(out)(desc, counts[kind], kind)
 	}
+}
+
+// clockJump returns by how much the machine's clock has been set forward since a moment of this process.
+func clockJump(since time.Time) time.Duration {
+	now := time.Now()
+	return now.Round(0).Sub(since.Round(0)) - now.Sub(since)
 }

@@ -47,8 +47,8 @@ func (n *node) run(ctx context.Context) error {
 		NodeID: n.cfg.NodeID, Credentials: n.creds, Raft: n.raft, Store: n.store, Forwarder: n.forwarder, ConsoleURL: n.cfg.Console.baseURL(), Meter: n.meter, Activity: n.registrarActivity,
 		Recorder: &n.recorder, TellHealth: n.fillHealth, Peers: n.peers, Hints: n.hints(), Removed: n.markRemoved, Log: n.logger.With("service", "grpc"),
 		Version: BuildVersion(), Tell: n.fillStatus, Gossip: n.gossip, KeyReplicator: n.replicator, Told: &n.told, Probers: n.probers, PublicCertificate: n.publicCertificate,
-		Drilled: n.offsite.recordDrill,
-		Seed:    cluster.SeedConfig{Holder: n.raft, Refuse: n.refuseToSeed, BytesPerSecond: n.cfg.Seed.sendBytes()},
+		Drilled: n.offsite.recordDrill, AskNameServers: n.askNameServers,
+		Seed: cluster.SeedConfig{Holder: n.raft, Refuse: n.refuseToSeed, BytesPerSecond: n.cfg.Seed.sendBytes()},
 	})
 	service := n.newAdminService()
 	n.server.SetAdmin(service, service.InvalidateSurvey)

@@ -57,6 +57,7 @@ func (n *node) fillHealth(h *clusterpb.NodeHealth) {
 	h.ComingFindings = n.watch.Coming()
 	h.Secondaries = health.SecondariesToTell(n.secondaries(), time.Now())
 	h.TellsSecondaries = true
+	h.ClockJumpMs = clockJump(n.startedAt).Milliseconds()
 	h.HeartbeatProblem = n.heartbeat.problem()
 	h.MailsFindings = n.mailer != nil && len(n.reloadedConfig().Mail.Operators) > 0
 	h.ExpectsOffsite = n.hasHadDestination && !n.reloadedConfig().Backup.DestinationRemoved

@@ -57,6 +57,7 @@ type node struct {
 	level       slog.LevelVar
 	hangups     chan os.Signal // SIGHUP: read the configuration again; caught from the begin, because it would end the process
 	bootEpoch   uint64
+	startedAt   time.Time
 	creds       *identity.Credentials
 	store       *store.Store
 	raft        *raftnode.Node
@@ -177,7 +178,7 @@ func Run(ctx context.Context, cfg *Config, log io.Writer, before func(*fsmpb.Com
 		return err
 	}
 	n := &node{
-		cfg: cfg, bootEpoch: uint64(time.Now().UnixNano()), beforeCommand: before,
+		cfg: cfg, bootEpoch: uint64(time.Now().UnixNano()), startedAt: time.Now(), beforeCommand: before,
 		fatal: make(chan error, 1), removed: make(chan string, 1), hangups: make(chan os.Signal, 1),
 		ledger: ledger.Ledger{File: cfg.ledgerSumsFile()}, heartbeat: heartbeat{newURL: make(chan struct{}, 1)},
 	}

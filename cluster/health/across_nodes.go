@@ -20,6 +20,7 @@ func (r *Reading) watchFindings(list *findingList) {
 			if firstReporter[key] != m.GetId() {
 				continue
 			}
+			f = r.inContext(m, f)
 			list.add(draft{
 				topic: TopicOther, kind: kindOf(f), detail: f.GetDetail(), alert: f.GetAlert(),
 				urgency: f.GetUrgency(), about: cmp.Or(f.GetAbout(), m.GetId()),

@@ -112,6 +112,7 @@ func troubles() map[string]trouble {
 	}
 	for kind, urgency := range map[string]string{
 		"ZoneInvalid": Now, "ParentDSWrong": Now, "ParentServersWrong": Soon, "ParentSilent": Soon, "HostNotInCertificate": Soon, "HostNotInZone": Soon,
+		"ZoneUnreachable": Now, "NameServersWrong": Soon,
 	} {
 		all["Cadastre"+kind] = func(_ *Reading, m *clusterpb.Member) {
 			var w Watch

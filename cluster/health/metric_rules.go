@@ -173,7 +173,7 @@ var metricRules = []metricRule{
 		measure: increase, window: 30 * time.Minute, op: ">", limit: 5,
 		text: "could not complete {value} zone transfers in 30 minutes", command: "cadastre zone secondaries; if too many run at once, raise dns.max_transfers"},
 	{alert: "CadastreValidatorHoldsBack", urgency: Now, series: []string{"cadastre_dns_secondary_held_back_seconds"},
-		by: []string{"secondary", "zone"}, op: ">", limit: 30,
+		by: []string{"secondary", "zone"}, op: ">", limit: maxHeldBackSeconds,
 		about: "{zone}", text: "the validator {secondary} holds back an update, so the servers behind it keep an older zone",
 		command: "read the validator's log, and see docs/operators/dns.md"},
 	{alert: "CadastreTransfersRefused", urgency: Note, series: []string{"cadastre_dns_transfers_refused_total"},

@@ -97,6 +97,13 @@ func (r *Reading) secondaryFindings(z *clusterpb.ZoneStatus, now time.Time, list
 		// must be ahead of both the node that judges and the node that feeds it.
 		isReallyAhead := r.HasLeader() && isAhead(s, z.GetSerial()) && isAhead(s, s.GetSerial())
 		switch {
+		case isReallyAhead && slices.Contains(r.Following, z.GetTld()):
+			list.add(draft{
+				topic: TopicOther, kind: kindSecondaryAhead, detail: []string{s.GetName()},
+				urgency: Note, about: z.GetTld(),
+				text:    fmt.Sprintf("the secondary %s has serial %d, which is ahead of %d here", s.GetName(), s.GetHeld(), z.GetSerial()),
+				command: "this is expected until step 4 of docs/migration/runbook.md",
+			})
 		case isReallyAhead:
 			list.add(draft{
 				topic: TopicOther, kind: kindSecondaryAhead, detail: []string{s.GetName()}, alert: alert,

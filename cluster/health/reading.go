@@ -27,6 +27,8 @@ type Reading struct {
 	Ends   Ends
 	// Unwatched are the zones whose parent nobody asks.
 	Unwatched []string
+	// Following are the zones of the TLDs that follow another registry.
+	Following []string
 	// ManualNow is the time of a trial cluster's manual clock, by which its zones are signed. It is
 	// zero in any other cluster.
 	ManualNow time.Time

@@ -38,6 +38,8 @@ type Watch struct {
 	exits []*clusterpb.NodeFinding
 	// observed has the findings of each check of package observe.
 	observed map[string][]*clusterpb.NodeFinding
+	// awaited are those that a check will report if their cause lasts.
+	awaited []*clusterpb.NodeFinding
 }
 
 // group is what a rule knows of the series with certain labels.
@@ -124,6 +126,13 @@ func (w *Watch) SetObserved(check string, findings []*clusterpb.NodeFinding) {
 	w.observed[check] = kept
 }
 
+// SetAwaited replaces the findings that a check will report if their cause lasts.
+func (w *Watch) SetAwaited(findings []*clusterpb.NodeFinding) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.awaited = findings
+}
+
 // CountRehearsed returns how many findings SetRehearsed was given.
 func (w *Watch) CountRehearsed() int {
 	w.mu.Lock()
@@ -148,7 +157,7 @@ func (w *Watch) Findings() []*clusterpb.NodeFinding {
 func (w *Watch) Coming() []*clusterpb.NodeFinding {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.coming
+	return slices.Concat(w.coming, w.awaited)
 }
 
 // labelSeparator joins the values of labels into the key of a group.

@@ -37,68 +37,93 @@ type Delegation struct {
 	HasServers bool
 }
 
+// String is the same for delegations that differ only in their order.
+func (d *Delegation) String() string {
+	parts := digestsOf(d.DS)
+	for _, server := range d.Servers {
+		parts = append(parts, string(server.Name)+" "+addressesText(server.Addresses))
+	}
+	slices.Sort(parts)
+	return strings.Join(parts, ", ")
+}
+
+// Reach is what walks have shown of the servers to which a delegation leads.
+type Reach struct {
+	// IsLive is set if they have ever led to this registry's own data.
+	IsLive bool
+	// IsServed is set if one of them gives the zone, and Works if that zone also validates with the DS records.
+	IsServed, Works bool
+}
+
 // AskParent asks a name server of a zone's parent, or a resolver.
 func AskParent(ctx context.Context, server string, zone registry.DomainName) (*Delegation, error) {
-	ds, err := probe.AskParentDS(ctx, server, zone)
+	ds, servers, err := probe.AskDelegation(ctx, server, zone)
 	if errors.Is(err, probe.ErrNotDelegated) {
 		return &Delegation{HasServers: true}, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	servers, err := probe.AskParentServers(ctx, server, zone)
-	if err != nil {
-		return nil, err
-	}
 	return &Delegation{DS: ds, Servers: servers, HasServers: len(servers) > 0}, nil
 }
 
+// moveAdvice is for findings that are expected while resolvers are meant to ask other servers.
+const moveAdvice = "this is expected until the move; change the parent's records only as docs/migration/runbook.md says"
+
 // Compare returns the findings about a delegation. While resolvers are meant to ask other servers, they are notes.
-func (c *Child) Compare(d *Delegation) (findings []*clusterpb.NodeFinding) {
+func (c *Child) Compare(d *Delegation, reach Reach) (findings []*clusterpb.NodeFinding) {
 	add := func(kind, urgency, text, command string) {
 		if c.IsFollowing {
 			urgency = health.Note
-			command = "this is expected until the move; change the parent's records only as docs/migration/runbook.md says"
+			command = moveAdvice
 		}
 		findings = append(findings, &clusterpb.NodeFinding{
 			Kind: kind, Urgency: urgency, About: string(c.Name), Text: text, Command: command,
 		})
 	}
+	leadsElsewhere := d.HasServers && !slices.ContainsFunc(d.Servers, c.isServedBy)
+	isDSOfOthers := leadsElsewhere && !reach.IsServed // silence does not show that it is wrong for their zone
+	if len(d.DS) > 0 && !isDSOfOthers && !probe.PointsToAny(signersOf(d.DS), c.Keys) {
+		text := "the parent's DS records (" + tagsOf(d.DS) + ") point to no key in use"
+		switch {
+		case reach.Works:
+			add(KindParentDS, health.Note, text+" here, but validate the zone that its name servers have", moveAdvice)
+		case leadsElsewhere:
+			add(KindParentDS, health.Now, text+", so validating resolvers reject the zone of the servers that it lists",
+				"have the parent, or the operator of those servers, correct that")
+		default:
+			add(KindParentDS, health.Now, text+", so validating resolvers reject these nodes' answers", c.dsAdvice())
+		}
+	}
 	const serversAdvice = "have the parent change its records, or correct apex_servers in the TLD's policy"
-	if d.HasServers && len(d.Servers) == 0 && c.WasDelegated {
-		add(KindParentServers, health.Soon, "the parent no longer delegates it, so none of its names resolve", "contact the parent's operator")
-		return findings
-	}
-	if d.HasServers && !slices.ContainsFunc(d.Servers, c.isServedBy) {
+	isMissed := reach.IsLive || (c.WasDelegated && !reach.IsServed)
+	switch differences := c.serverDifferences(d.Servers); {
+	case !d.HasServers || len(differences) == 0:
+	case leadsElsewhere && !isMissed:
 		add(KindParentServers, health.Note, "the parent lists none of its name servers", serversAdvice)
-		return findings
-	}
-	if len(d.DS) > 0 && !slices.ContainsFunc(d.DS, c.hasKeyFor) {
-		var tags []string
-		for _, ds := range recordsOfType[*dns.DS](d.DS) {
-			tags = append(tags, strconv.Itoa(int(ds.KeyTag)))
-		}
-		slices.Sort(tags)
-		advice := "give the parent the record of cadastre key ds " + string(c.Name)
-		if len(c.Keys) == 0 {
-			advice = "these nodes do not sign the zone. If a signer of yours does, keep the records and leave signing.parent_server empty; " +
-				"otherwise have the parent remove them"
-		}
-		add(KindParentDS, health.Now, "the parent's DS records ("+strings.Join(slices.Compact(tags), ", ")+
-			") point to no key in use, so validating resolvers reject these nodes' answers", advice)
-	}
-	if differences := c.serverDifferences(d.Servers); d.HasServers && len(differences) > 0 {
+	case len(d.Servers) == 0:
+		add(KindParentServers, health.Soon, "the parent no longer delegates it, so none of its names resolve", "contact the parent's operator")
+	default:
 		add(KindParentServers, health.Soon, "the parent "+strings.Join(differences, ", and "), serversAdvice)
 	}
 	return findings
 }
 
-func (c *Child) hasKeyFor(rr dns.RR) bool {
-	ds, ok := rr.(*dns.DS)
-	return ok && slices.ContainsFunc(c.Keys, func(key *dns.DNSKEY) bool {
-		own := key.ToDS(ds.DigestType)
-		return own != nil && own.KeyTag == ds.KeyTag && own.Algorithm == ds.Algorithm && strings.EqualFold(own.Digest, ds.Digest)
-	})
+func tagsOf(records []dns.RR) string {
+	var tags []string
+	for _, ds := range recordsOfType[*dns.DS](records) {
+		tags = append(tags, strconv.Itoa(int(ds.KeyTag)))
+	}
+	slices.Sort(tags)
+	return strings.Join(slices.Compact(tags), ", ")
+}
+
+func (c *Child) dsAdvice() string {
+	if len(c.Keys) == 0 {
+		return "these nodes do not sign the zone. If a signer of yours does, keep the records and leave signing.parent_server empty; " +
+			"otherwise have the parent remove them"
+	}
+	return "give the parent the record of cadastre key ds " + string(c.Name)
 }
 
 // isServedBy reports whether a server that the parent lists leads to one of the zone's. Where both have

@@ -35,7 +35,7 @@ func newKey(t *testing.T) *dns.DNSKEY {
 func TestOnlyAZoneThatWasDelegatedIsMissed(t *testing.T) {
 	for wasDelegated, want := range map[bool]string{false: "note ParentServersWrong", true: "soon ParentServersWrong"} {
 		child := observe.Child{Name: "example", Servers: servers("ns.provider.test"), WasDelegated: wasDelegated}
-		if got := summary(child.Compare(&observe.Delegation{HasServers: true})); got != want {
+		if got := summary(child.Compare(&observe.Delegation{HasServers: true}, observe.Reach{})); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -49,6 +49,7 @@ func TestDelegationIsCompared(t *testing.T) {
 		ds                      []dns.RR
 		servers                 string
 		isUnsigned, isFollowing bool
+		reach                   observe.Reach
 		want, text              string
 	}{
 		"all is well":                {ds: []dns.RR{own}, servers: all},
@@ -62,8 +63,16 @@ func TestDelegationIsCompared(t *testing.T) {
 		"DS of an unsigned zone":     {ds: []dns.RR{own}, servers: all, isUnsigned: true, want: "now ParentDSWrong", text: "remove them"},
 		"a TLD that follows":         {ds: []dns.RR{foreign}, servers: "ns.provider.test", isFollowing: true, want: "note ParentDSWrong, note ParentServersWrong", text: "runbook.md"},
 		"another operator's servers": {ds: []dns.RR{foreign}, servers: "ns.old.test a.nic.example/198.51.100.1", want: "note ParentServersWrong"},
-		"a server too many":          {servers: all + " c.nic.example/192.0.2.3", want: "soon ParentServersWrong", text: "unknown name server c.nic.example"},
-		"a server is missing":        {servers: strings.TrimSuffix(all, "ns.provider.test"), want: "soon ParentServersWrong", text: "lacks the name server ns.provider.test"},
+		"their zone is broken": {
+			ds: []dns.RR{foreign}, servers: "ns.old.test", reach: observe.Reach{IsServed: true},
+			want: "now ParentDSWrong, note ParentServersWrong", text: "operator of those servers",
+		},
+		"their zone at our servers":      {ds: []dns.RR{foreign}, servers: all, reach: observe.Reach{IsServed: true, Works: true}, want: "note ParentDSWrong"},
+		"a live zone's servers are gone": {servers: "ns.old.test", reach: observe.Reach{IsLive: true}, want: "soon ParentServersWrong"},
+		"SHA-1 alone":                    {ds: []dns.RR{key.ToDS(dns.SHA1)}, servers: all},
+		"SHA-1 beside another's SHA-256": {ds: []dns.RR{key.ToDS(dns.SHA1), foreign}, servers: all, want: "now ParentDSWrong"},
+		"a server too many":              {servers: all + " c.nic.example/192.0.2.3", want: "soon ParentServersWrong", text: "unknown name server c.nic.example"},
+		"a server is missing":            {servers: strings.TrimSuffix(all, "ns.provider.test"), want: "soon ParentServersWrong", text: "lacks the name server ns.provider.test"},
 		"old glue": {
 			servers: strings.Replace(all, ".2.2", ".2.9", 1), want: "soon ParentServersWrong", text: "192.0.2.9 for b.nic.example instead of 192.0.2.2",
 		},
@@ -73,7 +82,7 @@ func TestDelegationIsCompared(t *testing.T) {
 		if c.isUnsigned {
 			child.Keys = nil
 		}
-		findings := child.Compare(&observe.Delegation{DS: c.ds, Servers: servers(c.servers), HasServers: c.servers != ""})
+		findings := child.Compare(&observe.Delegation{DS: c.ds, Servers: servers(c.servers), HasServers: c.servers != ""}, c.reach)
 		if summary(findings) != c.want || c.text != "" && !strings.Contains(findings[0].GetText()+findings[0].GetCommand(), c.text) {
 			t.Errorf("%s: got %v, want %q with %q", name, findings, c.want, c.text)
 		}

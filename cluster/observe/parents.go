@@ -2,8 +2,8 @@ package observe
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 	"time"
 
@@ -11,77 +11,195 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/zone"
+	"cadastre/zone/probe"
 )
 
-const (
-	// parentInterval is how often a parent is asked about a zone that has not changed.
-	parentInterval = 10 * time.Minute
-	// repairInterval is how often it is asked while its answer is urgent, so that a repair shows soon.
-	repairInterval = time.Minute
-	// maxParentSilence is how long a parent may give no answer before that is a warning.
-	maxParentSilence = 24 * time.Hour
-)
+// maxWalksAtOnce bounds the zones whose servers are asked at the same time.
+const maxWalksAtOnce = 32
 
-// Parents compares the registry's zones with what their parents say of them.
+// Parents compares the registry's zones with what their parents say of them, and walks on to the name servers.
 type Parents struct {
 	Store *store.Store
 	// Ask is AskParent, except in tests.
-	Ask func(ctx context.Context, server string, zone registry.DomainName) (*Delegation, error)
+	Ask     func(ctx context.Context, server string, zone registry.DomainName) (*Delegation, error)
+	Network Network
+	// Record commits a command. If it fails, the next check tries again.
+	Record func(context.Context, *fsmpb.ZoneWalked)
 
 	watched map[registry.DomainName]*watchedZone
 }
 
-// watchedZone is a zone whose parent is served elsewhere.
-type watchedZone struct {
-	child  Child
-	server string
-	// askedAt is by the machine's clock, and askedAtWorld by worldTime.
-	askedAt, askedAtWorld time.Time
-	// findings are those of the latest answer.
-	findings    []*clusterpb.NodeFinding
-	hasAnswered bool
-	// failure is why there has been no answer since silentSince.
-	failure     error
-	silentSince time.Time
+// Report is the result of a check.
+type Report struct {
+	Findings []*clusterpb.NodeFinding
+	// Coming will be findings if their cause lasts.
+	Coming []*clusterpb.NodeFinding
 }
 
-// Check asks the parents whose turn it is, and returns the findings about all zones.
-func (p *Parents) Check(ctx context.Context) (findings []*clusterpb.NodeFinding, err error) {
-	var (
-		now     time.Time
-		watched []*watchedZone
-	)
-	err = p.Store.View(func(tx *store.ReadTx) error {
-		now = worldTime(tx, time.Now().Round(0))
-		for _, tld := range tx.TLDs() {
+// round is what one check has read from the state.
+type round struct {
+	// now is by worldTime.
+	now, registryNow time.Time
+	// mayRecord is false below the feature level, where only the leader's memory says that a zone is live.
+	mayRecord bool
+	zones     []*watchedZone
+	// nested are the findings about parents in this cluster.
+	nested []*clusterpb.NodeFinding
+}
+
+// Recall returns what is known without asking anybody. With it, a new leader goes on reporting a zone that does not resolve.
+func (p *Parents) Recall() (Report, error) {
+	r, err := p.read()
+	return r.report(), err
+}
+
+// Check asks the parents and name servers whose turn it is, and returns the findings about all zones.
+func (p *Parents) Check(ctx context.Context) (Report, error) {
+	r, err := p.read()
+	if err != nil {
+		return Report{}, err
+	}
+	for _, isNested := range []bool{false, true} { // a second level becomes live only after its TLD
+		zones := slices.DeleteFunc(slices.Clone(r.zones), func(w *watchedZone) bool { return (w.above != nil) != isNested })
+		places := make(chan struct{}, maxWalksAtOnce)
+		failures := inParallel(zones, func(w *watchedZone) error {
+			places <- struct{}{}
+			defer func() { <-places }()
+			return p.look(ctx, r, w)
+		})
+		if err := errors.Join(failures...); err != nil {
+			return Report{}, err
+		}
+	}
+	for _, w := range r.zones {
+		if news := w.news(); news != nil && r.mayRecord {
+			p.Record(ctx, news)
+		}
+	}
+	return r.report(), ctx.Err()
+}
+
+// look asks what is due about one zone.
+func (p *Parents) look(ctx context.Context, r *round, w *watchedZone) error {
+	asksParent := w.isParentDue(r.now)
+	if asksParent {
+		delegation, err := p.Ask(ctx, w.server, w.child.Name)
+		w.noteParent(delegation, err, r.now)
+	}
+	if !w.isWalkDue() {
+		return nil
+	}
+	hadWrongDS := w.hasWrongDS()
+	err := w.walk(ctx, p.Network, p.Store, r.now, r.registryNow)    // the leader's own clock may be the wrong one
+	if err == nil && !asksParent && !hadWrongDS && w.hasWrongDS() { // the parent may have changed together with the servers
+		w.askedAt = time.Time{}
+		return p.look(ctx, r, w)
+	}
+	return err
+}
+
+func (r *round) report() Report {
+	report := Report{Findings: r.nested}
+	for _, w := range r.zones {
+		findings, coming := w.findings(r.now)
+		report.Findings = append(report.Findings, findings...)
+		report.Coming = append(report.Coming, coming...)
+	}
+	return report
+}
+
+// read brings the watched zones up to date with the state.
+func (p *Parents) read() (*round, error) {
+	r := &round{}
+	err := p.Store.View(func(tx *store.ReadTx) error {
+		r.now = worldTime(tx, time.Now().Round(0))
+		r.registryNow = tx.Now()
+		r.mayRecord = tx.FeatureLevel() >= registry.LevelLiveZones
+		before := p.watched
+		p.watched = map[registry.DomainName]*watchedZone{}
+		tlds := slices.SortedStableFunc(slices.Values(tx.TLDs()), func(a, b *registry.TLD) int { return a.Name.Labels() - b.Name.Labels() })
+		for _, tld := range tlds {
 			child, isPublished := readChild(tx, tld)
 			parent, isNested := tx.TLDOf(tld.Name)
-			switch {
-			case !isPublished:
-			case isNested:
-				findings = append(findings, compareNested(tx, parent, &child)...)
-			case tld.Policy.Signing.ParentServer != "":
-				watched = append(watched, p.watch(child, tld.Policy.Signing.ParentServer))
+			if isPublished && isNested {
+				r.nested = append(r.nested, compareNested(tx, parent, &child)...)
 			}
+			top := p.topOf(tx, tld)
+			if !isPublished || tx.ParentServer(tld) == "" || (isNested && top == nil) {
+				continue
+			}
+			w := watch(tx, tld, before[tld.Name])
+			w.above = top
+			if isNested {
+				child.Servers = withGlueOf(tx, parent.Name, child.Servers)
+				w.setDelegation(top.delegationBelow(tx, parent.Name, tld.Name))
+			}
+			w.setChild(child)
+			p.watched[tld.Name] = w
+			r.zones = append(r.zones, w)
 		}
 		return nil
 	})
-	if err != nil {
-		return nil, err
+	return r, err
+}
+
+// topOf returns the watched zone above a zone whose own parent is served elsewhere, or nil.
+func (p *Parents) topOf(tx *store.ReadTx, tld *registry.TLD) *watchedZone {
+	parent, isNested := tx.TLDOf(tld.Name)
+	if !isNested {
+		return nil
 	}
-	p.watched = map[registry.DomainName]*watchedZone{}
-	for _, w := range watched {
-		p.watched[w.child.Name] = w
-		if max(time.Since(w.askedAt), now.Sub(w.askedAtWorld)) >= w.interval() {
-			delegation, err := p.Ask(ctx, w.server, w.child.Name)
-			w.note(delegation, err, now)
+	above := p.watched[parent.Name]
+	if above != nil && above.above != nil {
+		return above.above
+	}
+	return above
+}
+
+// watch returns what is known of a zone. It begins anew if the setting has changed, or the zone has stopped being live.
+func watch(tx *store.ReadTx, tld *registry.TLD, w *watchedZone) *watchedZone {
+	server := tx.ParentServer(tld)
+	stored := tx.ZoneGuard(tld.Name).Walk
+	mayBeLive := tx.MayBeLive(tld)
+	if w == nil || w.server != server || w.mayBeLive != mayBeLive || (w.stored.IsLive() && !stored.IsLive()) {
+		w = newWatchedZone(server, stored, tx.Now())
+	}
+	w.stored = stored
+	w.mayBeLive = mayBeLive
+	return w
+}
+
+// delegationBelow returns what a zone of this cluster says of another. It gives no referral, since the NS records
+// are those of the child's policy. Resolvers validate nothing below a TLD that has no DS record.
+func (w *watchedZone) delegationBelow(tx *store.ReadTx, parent, child registry.DomainName) *Delegation {
+	if w.delegation != nil && len(w.delegation.DS) == 0 {
+		return &Delegation{}
+	}
+	return &Delegation{DS: publishedDS(tx, parent, child)}
+}
+
+func publishedDS(tx *store.ReadTx, parent, child registry.DomainName) []dns.RR {
+	packed, _ := tx.Published(parent, child)
+	records, _ := zone.Unpack(packed) // they were checked before they were published
+	return slices.DeleteFunc(records, func(rr dns.RR) bool { return rr.Header().Rrtype != dns.TypeDS })
+}
+
+// withGlueOf gives servers the addresses that a zone of this cluster has for them.
+func withGlueOf(tx *store.ReadTx, parent registry.DomainName, servers []registry.ApexServer) []registry.ApexServer {
+	servers = slices.Clone(servers)
+	for i, server := range servers {
+		packed, _ := tx.Published(parent, server.Name)
+		records, _ := zone.Unpack(packed) // they were checked before they were published
+		glue := probe.AddressesIn(records, dns.Fqdn(string(server.Name)))
+		if len(glue) > 0 {
+			servers[i].Addresses = glue
 		}
-		findings = slices.Concat(findings, w.findings, w.silence(now))
 	}
-	return findings, ctx.Err()
+	return servers
 }
 
 // readChild takes the keys from the published zone, since those are what resolvers get.
@@ -108,10 +226,7 @@ func compareNested(tx *store.ReadTx, parent *registry.TLD, child *Child) []*clus
 	if isAboutToChange {
 		return nil
 	}
-	packed, _ := tx.Published(parent.Name, child.Name)
-	records, _ := zone.Unpack(packed) // they were checked before they were published
-	ds := slices.DeleteFunc(records, func(rr dns.RR) bool { return rr.Header().Rrtype != dns.TypeDS })
-	findings := child.Compare(&Delegation{DS: ds})
+	findings := child.Compare(&Delegation{DS: publishedDS(tx, parent.Name, child.Name)}, Reach{})
 	for _, server := range child.Servers {
 		isInParent := server.Name.IsBelow(parent.Name) && !server.Name.IsBelow(child.Name)
 		if isInParent && !parent.IsFollowing() && isMissing(tx, parent.Name, server.Name) {
@@ -123,59 +238,6 @@ func compareNested(tx *store.ReadTx, parent *registry.TLD, child *Child) []*clus
 		}
 	}
 	return findings
-}
-
-// watch returns what is known of a zone. After a change of the zone, an earlier answer proves nothing.
-func (p *Parents) watch(child Child, server string) *watchedZone {
-	w := p.watched[child.Name]
-	if w == nil || w.server != server {
-		return &watchedZone{child: child, server: server}
-	}
-	if !reflect.DeepEqual(w.child, child) {
-		w.child = child
-		w.askedAt = time.Time{}
-		w.findings = nil
-	}
-	return w
-}
-
-func (w *watchedZone) interval() time.Duration {
-	isUrgent := func(f *clusterpb.NodeFinding) bool { return f.GetUrgency() == health.Now }
-	if w.failure == nil && slices.ContainsFunc(w.findings, isUrgent) {
-		return repairInterval
-	}
-	return parentInterval
-}
-
-func (w *watchedZone) note(delegation *Delegation, err error, now time.Time) {
-	w.askedAt = time.Now()
-	w.askedAtWorld = now
-	if w.failure == nil {
-		w.silentSince = now
-	}
-	w.failure = err
-	if err == nil {
-		w.hasAnswered = true
-		w.findings = w.child.Compare(delegation)
-	}
-}
-
-// silence notes at once a server that has never answered, which may be mistyped.
-func (w *watchedZone) silence(now time.Time) []*clusterpb.NodeFinding {
-	isLong := now.Sub(w.silentSince) >= maxParentSilence
-	if w.failure == nil || w.hasAnswered && !isLong {
-		return nil
-	}
-	urgency := health.Note
-	if isLong && !w.child.IsFollowing {
-		urgency = health.Soon
-	}
-	return []*clusterpb.NodeFinding{{
-		Kind: KindParentSilent, Urgency: urgency, About: string(w.child.Name),
-		Text: fmt.Sprintf("its parent's server %s has given no usable answer since %s: %v",
-			w.server, w.silentSince.UTC().Format(time.RFC3339), w.failure),
-		Command: "check signing.parent_server in the TLD's policy, and that the voters can reach it over TCP",
-	}}
 }
 
 // Unwatched lists the zones whose parent nobody asks.

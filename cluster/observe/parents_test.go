@@ -11,6 +11,8 @@ import (
 
 	"github.com/miekg/dns"
 
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
 	"cadastre/cluster/observe"
 	"cadastre/registry"
 	"cadastre/store"
@@ -20,7 +22,9 @@ import (
 
 // parent is the zone above example.
 type parent struct {
-	ds        []dns.RR
+	ds []dns.RR
+	// servers is its referral, or empty for a resolver.
+	servers   string
 	isSilent  bool
 	questions int
 }
@@ -30,7 +34,7 @@ func (p *parent) ask(context.Context, string, registry.DomainName) (*observe.Del
 	if p.isSilent {
 		return nil, errors.New("timeout")
 	}
-	return &observe.Delegation{DS: p.ds}, nil
+	return &observe.Delegation{DS: p.ds, Servers: servers(p.servers), HasServers: p.servers != ""}, nil
 }
 
 // dsOf returns the records of a zone's keys in the given states.
@@ -43,10 +47,20 @@ func (w *world) dsOf(zone registry.DomainName, states ...registry.KeyState) (rec
 	return records
 }
 
+// unreachedBelow returns the check of a leader that reaches the parent, and no name server.
+func (w *world) unreachedBelow(above *parent) *observe.Parents {
+	above.servers = "ns.provider.test"
+	return &observe.Parents{Store: w.Store, Ask: above.ask, Network: new(internet).network()}
+}
+
+// wantOfParents leaves out the note about the name servers.
 func (w *world) wantOfParents(parents *observe.Parents, want string) {
 	w.T.Helper()
-	findings, err := parents.Check(w.T.Context())
+	report, err := parents.Check(w.T.Context())
 	logtest.Check(w.T, err)
+	findings := slices.DeleteFunc(report.Findings, func(f *clusterpb.NodeFinding) bool {
+		return f.GetKind() == observe.KindNameServers && f.GetUrgency() == health.Note
+	})
 	if summary(findings) != want {
 		w.T.Errorf("the findings are %v, want %q", findings, want)
 	}
@@ -60,7 +74,7 @@ func TestParentIsAskedEveryTenMinutes(t *testing.T) {
 	right := w.dsOf("example", registry.KeyActive)
 	synctest.Test(t, func(t *testing.T) {
 		above := &parent{isSilent: true}
-		parents := &observe.Parents{Store: w.Store, Ask: above.ask}
+		parents := w.unreachedBelow(above)
 		after := func(wait time.Duration, questions int, want string) {
 			t.Helper()
 			<-time.After(wait)
@@ -91,7 +105,7 @@ func TestChangeOfTheZoneIsComparedAtOnce(t *testing.T) {
 	w := newWorld(t)
 	w.putTLD("example", signing(registry.DenialNone, watched))
 	above := &parent{}
-	parents := &observe.Parents{Store: w.Store, Ask: above.ask}
+	parents := w.unreachedBelow(above)
 	w.wantOfParents(parents, "")
 	w.putTLD("example", signing(registry.DenialNSEC3, watched))
 	above.ds = []dns.RR{newKey(t).ToDS(dns.SHA256)}
@@ -103,7 +117,7 @@ func TestParentInTheClusterNeedsNoSetting(t *testing.T) {
 	w.putTLD("example", signing(registry.DenialNSEC3, ""))
 	w.putTLD("co.example", signing(registry.DenialNSEC3, ""))
 	above := &parent{}
-	parents := &observe.Parents{Store: w.Store, Ask: above.ask}
+	parents := w.unreachedBelow(above)
 	for range 4 {
 		w.Pass(24 * time.Hour)
 		w.settle()
@@ -144,7 +158,7 @@ func TestRolloversRaiseNothing(t *testing.T) {
 		for range 24 {
 			w.Pass(12 * time.Hour)
 			w.settle()
-			w.wantOfParents(&observe.Parents{Store: w.Store, Ask: above.ask}, "")
+			w.wantOfParents(w.unreachedBelow(above), "")
 			if findings := slices.Concat(w.check(&zones, w.serve(), w.Now), w.check(&zones, w.serve(), w.Now)); len(findings) > 0 {
 				t.Fatal(findings)
 			}

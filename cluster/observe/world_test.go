@@ -26,8 +26,8 @@ type world struct {
 	keeper    *publisher.Keeper
 }
 
-func newWorld(t *testing.T) *world {
-	w := &world{Registry: logtest.New(t, logtest.Empty(), logtest.At(time.Now()))}
+func newWorld(t *testing.T, options ...logtest.Option) *world {
+	w := &world{Registry: logtest.New(t, append(options, logtest.Empty(), logtest.At(time.Now()))...)}
 	seal := filepath.Join(t.TempDir(), "seal")
 	logtest.Check(t, keystore.NewSealKey(seal))
 	files, err := keystore.Open(filepath.Join(t.TempDir(), "keys"), seal)
@@ -41,9 +41,12 @@ func newWorld(t *testing.T) *world {
 
 // putTLD creates or changes a TLD, with further members of its policy.
 func (w *world) putTLD(name, more string) {
+	if !strings.Contains(more, "apex_servers") {
+		more += `, "apex_servers": [{"name": "ns.provider.test"}]`
+	}
 	w.Do("operator", "tld_put", `"name": %q, "roid": "T%d", "policy": {"no_sacrificial_domain": true, "roid_suffix": "EX", "currency": "EUR",
 		"min_period_years": 1, "max_period_years": 10, "auto_renew": true, "max_name_servers": 13, "soa_mname": "ns.provider.test",
-		"apex_servers": [{"name": "ns.provider.test"}], "soa_rname": "h.provider.test", "soa_refresh_seconds": 1, "soa_retry_seconds": 1,
+		"soa_rname": "h.provider.test", "soa_refresh_seconds": 1, "soa_retry_seconds": 1,
 		"soa_expire_seconds": 1, "soa_minimum_seconds": 1, "apex_ttl_seconds": 1, "delegation_ttl_seconds": 3600 %s}`, name, len(name), more)
 	w.settle()
 }
@@ -75,24 +78,45 @@ func (w *world) settle() {
 	}
 }
 
-// serve returns the answers of the real name server for the zone example, as it is published now.
+// serve returns the answers of the real name server for all zones, as they are published now.
 func (w *world) serve() observe.Answerer {
+	var names []registry.DomainName
+	w.View(func(tx *store.ReadTx) {
+		for _, tld := range tx.TLDs() {
+			names = append(names, tld.Name)
+		}
+	})
+	return w.serveZones(names...)
+}
+
+func (w *world) serveZones(names ...registry.DomainName) observe.Answerer {
+	var zones []*dnsedge.Zone
+	for _, name := range names {
+		zones = append(zones, w.buildZone(name))
+	}
+	view := dnsedge.NewView(zones...)
+	return func(query []byte) []byte {
+		return new(dnsedge.Responder).Respond(nil, query, view, dnsedge.Client{Transport: dnsedge.TCP})
+	}
+}
+
+func (w *world) buildZone(apex registry.DomainName) *dnsedge.Zone {
 	hashes := base32.HexEncoding.WithPadding(base32.NoPadding)
 	var owners []dnsedge.Owner
 	w.View(func(tx *store.ReadTx) {
-		tx.EachPublished("example", func(o store.OwnerRecords) bool {
+		tx.EachPublished(apex, func(o store.OwnerRecords) bool {
 			owners = append(owners, dnsedge.Owner{Name: string(o.Owner), RRs: o.RRs})
 			return true
 		})
-		tx.EachChainRow("example", nil, func(key, row []byte) bool {
+		tx.EachChainRow(apex, nil, func(key, row []byte) bool {
 			if key[0] == byte(registry.DenialNSEC3) {
-				name := strings.ToLower(hashes.EncodeToString(key[1:])) + ".example"
+				name := strings.ToLower(hashes.EncodeToString(key[1:])) + "." + string(apex)
 				owners = append(owners, dnsedge.Owner{Name: name, RRs: row, NSEC3: true})
 			}
 			return true
 		})
 	})
-	zone, err := dnsedge.BuildZone("example", func(newPart func() func(dnsedge.Owner) error) error {
+	zone, err := dnsedge.BuildZone(string(apex), func(newPart func() func(dnsedge.Owner) error) error {
 		add := newPart()
 		for _, owner := range owners {
 			logtest.Check(w.T, add(owner))
@@ -100,9 +124,7 @@ func (w *world) serve() observe.Answerer {
 		return nil
 	})
 	logtest.Check(w.T, err)
-	return func(query []byte) []byte {
-		return new(dnsedge.Responder).Respond(nil, query, dnsedge.NewView(zone), dnsedge.Client{Transport: dnsedge.TCP})
-	}
+	return zone
 }
 
 // summary has the urgency and kind of each finding.

@@ -194,11 +194,25 @@ groups:
           description: "Validating resolvers may fail for the whole zone, now or soon. Run `cadastre zone status`, which shows the problem and the command that fixes it."
 
       - alert: CadastreZoneInvalid
-        expr: cadastre_observed_findings{kind="ZoneInvalid"} > 0
+        expr: cadastre_observed_findings{kind="ZoneInvalid"} > 0 unless on (job, instance) (abs(cadastre_clock_machine_seconds - timestamp(cadastre_clock_machine_seconds)) > 1800 and on (job) cadastre_observed_findings{kind="ZoneInvalid"} == 0)
         labels: {severity: critical}
         annotations:
           summary: "validating resolvers reject a zone as {{ $labels.instance }} serves it"
           description: "Run `cadastre status`, which names the zone and the record. See docs/operators/emergencies.md."
+
+      - alert: CadastreZoneUnreachable
+        expr: cadastre_observed_findings{kind="ZoneUnreachable"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "resolvers get a zone from none of its name servers"
+          description: "Run `cadastre status`, which names the zone and what each server answers. See docs/operators/emergencies.md."
+
+      - alert: CadastreNameServersWrong
+        expr: cadastre_observed_findings{kind="NameServersWrong"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "some name servers of a zone fail, lag, or have another registry's zone"
+          description: "Run `cadastre status`, which names them."
 
       - alert: CadastreParentDSWrong
         expr: cadastre_observed_findings{kind="ParentDSWrong"} > 0
@@ -257,7 +271,7 @@ groups:
           description: "By default, the signatures expire a week after they were due for renewal. Find out why the zone is not updated with `cadastre zone status`, `cadastre key list` and the leader's log."
 
       - alert: CadastreValidatorHoldsBack
-        expr: cadastre_dns_secondary_held_back_seconds > 30
+        expr: cadastre_dns_secondary_held_back_seconds > 30 unless on (job, zone) (max by (job, zone, secondary) (cadastre_dns_secondary_held_back_seconds and cadastre_dns_secondary_is_validator == 1) <= 30 or label_replace(cadastre_tld_following == 1, "zone", "$1", "tld", "(.*)"))
         labels: {severity: critical}
         annotations:
           summary: "the validator {{ $labels.secondary }} holds back an update of {{ $labels.zone }}"

@@ -118,7 +118,7 @@ func rules() []rule {
 		{"cluster/acme", []string{"cluster/clusterpb"}, "the keys of public certificates can reach neither the state nor the log"},
 		{"cluster/gossip", []string{"registry", "cluster/clusterpb"}, "gossip carries hints and decides nothing"},
 		{"cluster/health", with(services, "cluster/clusterpb", "cluster/identity"), "the command line and the console judge alike what nodes say"},
-		{"cluster/observe", with(state, "zone", "zone/dnssec", "zone/probe", "cluster/clusterpb", "cluster/health"), "the checks know results, and neither the signer nor the name server"},
+		{"cluster/observe", with(state, "fsm/fsmpb", "zone", "zone/dnssec", "zone/probe", "cluster/clusterpb", "cluster/health"), "the checks know results, and neither the signer nor the name server"},
 		{"cluster/seed", with(machine, "raftnode", "cluster/clusterpb"), "a copy of the state is made without the server"},
 		{
 			"cluster",

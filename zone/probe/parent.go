@@ -26,12 +26,16 @@ func (e notDelegatedError) Error() string { return string(e) }
 
 // AskParentDS asks a name server of a zone's parent, or a resolver, for the zone's DS records.
 func AskParentDS(ctx context.Context, server string, zone registry.DomainName) ([]dns.RR, error) {
-	query := new(dns.Msg).SetQuestion(dns.Fqdn(string(zone)), dns.TypeDS)
-	reply, err := Exchange(ctx, "tcp", server, query, parentTimeout)
+	reply, err := askForDS(ctx, server, zone)
 	if err != nil {
 		return nil, err
 	}
 	return ParentDS(reply, zone)
+}
+
+func askForDS(ctx context.Context, server string, zone registry.DomainName) (*dns.Msg, error) {
+	query := new(dns.Msg).SetQuestion(dns.Fqdn(string(zone)), dns.TypeDS)
+	return Exchange(ctx, "tcp", server, query, parentTimeout)
 }
 
 // ParentDS returns the DS records of a zone in a reply. Keys are deleted once the parent has none, so an empty
@@ -59,26 +63,34 @@ func ParentDS(reply *dns.Msg, zone registry.DomainName) ([]dns.RR, error) {
 	return records, nil
 }
 
-// AskParentServers returns the name servers and glue to which a server of the parent refers for a zone. It
-// returns none for any other answer: a resolver, or a server of both zones, tells what the zone says itself.
-func AskParentServers(ctx context.Context, server string, zone registry.DomainName) ([]registry.ApexServer, error) {
-	reply, err := Exchange(ctx, "tcp", server, NewQuery(string(zone), dns.TypeNS), parentTimeout)
-	if err != nil || reply.Rcode != dns.RcodeSuccess || reply.Authoritative || reply.RecursionAvailable {
-		return nil, err
+// AskDelegation returns a zone's DS records, and the name servers and glue to which a server of the parent
+// refers. Without a referral it returns no servers: a resolver, or a server of both zones, tells what the zone says itself.
+func AskDelegation(ctx context.Context, server string, zone registry.DomainName) (ds []dns.RR, servers []registry.ApexServer, err error) {
+	reply, err := askForDS(ctx, server, zone)
+	if err != nil {
+		return nil, nil, err
 	}
-	var servers []registry.ApexServer
+	ds, err = ParentDS(reply, zone)
+	if err != nil || !reply.Authoritative { // only the parent's own servers have authority over DS records
+		return ds, nil, err
+	}
+	reply, err = Exchange(ctx, "tcp", server, NewQuery(string(zone), dns.TypeNS), parentTimeout)
+	if err != nil || reply.Rcode != dns.RcodeSuccess || reply.Authoritative || len(reply.Answer) > 0 {
+		return ds, nil, err
+	}
 	referral, _ := Records(&dns.Msg{Answer: reply.Ns}, string(zone), dns.TypeNS)
 	for _, rr := range referral {
 		if ns, ok := rr.(*dns.NS); ok {
 			name := registry.DomainName(strings.ToLower(strings.TrimSuffix(ns.Ns, ".")))
-			servers = append(servers, registry.ApexServer{Name: name, Addresses: glueFor(reply, ns.Ns)})
+			servers = append(servers, registry.ApexServer{Name: name, Addresses: AddressesIn(reply.Extra, ns.Ns)})
 		}
 	}
-	return servers, nil
+	return ds, servers, nil
 }
 
-func glueFor(referral *dns.Msg, server string) (addresses []netip.Addr) {
-	for _, rr := range referral.Extra {
+// AddressesIn returns the addresses that records give a host, whose name ends with a dot.
+func AddressesIn(records []dns.RR, server string) (addresses []netip.Addr) {
+	for _, rr := range records {
 		var address netip.Addr
 		switch rr := rr.(type) {
 		case *dns.A:

@@ -60,6 +60,11 @@ func TrustKeys(name registry.DomainName, answer *dns.Msg, ds []registry.Delegati
 	return keys, findings
 }
 
+// PointsToAny reports whether validators find one of the keys through the DS records.
+func PointsToAny(ds []registry.DelegationSigner, keys Keys) bool {
+	return slices.ContainsFunc(keys, func(key *dns.DNSKEY) bool { return isNamedBy(key, ds) })
+}
+
 // isNamedBy reports whether a DS record is the digest of the key. Validators ignore SHA-1 where
 // there is a better digest (RFC 4509 section 3).
 func isNamedBy(key *dns.DNSKEY, ds []registry.DelegationSigner) bool {

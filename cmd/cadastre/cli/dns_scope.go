@@ -9,6 +9,8 @@ import (
 
 	"github.com/miekg/dns"
 	"github.com/spf13/cobra"
+
+	"cadastre/zone/probe"
 )
 
 // noResolver is the value of --resolver with which no resolver is asked.
@@ -70,7 +72,7 @@ type DNSScope struct {
 
 // Allows reports whether a name server at the address may be asked.
 func (s DNSScope) Allows(ip netip.Addr) bool {
-	return !IsDocumentationAddress(ip) && (!s.LocalOnly || ip.Unmap().IsLoopback())
+	return !probe.IsDocumentationAddress(ip) && (!s.LocalOnly || ip.Unmap().IsLoopback())
 }
 
 // Ask sends a question to the resolver. A name that does not exist is no error.

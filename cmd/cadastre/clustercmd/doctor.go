@@ -42,7 +42,8 @@ func NewDoctorCommand(a *cli.App) *cobra.Command {
 		Long: `Reports what "cadastre status" finds, and then runs checks from this machine. It connects to the
 ports of all nodes, queries each name server of each TLD over UDP and TCP, and compares its serial.
 It finds the parent's own name servers through a resolver, and asks them for the delegation, the
-glue and the DS records. Each finding says how to fix it.
+glue and the DS records. It validates the answers of the servers that they lead to. Each finding
+says how to fix it.
 
 With --dev it asks no resolver and no name server outside this machine, unless you give --resolver
 or --outside.
@@ -118,11 +119,11 @@ func examine(ctx context.Context, known []health.Finding, checks []doctorCheck) 
 	trying.Wait()
 	out := &diagnosis{Checks: len(checks), ToDo: slices.Clone(known)}
 	for _, f := range slices.Concat(results...) {
-		isKnown := slices.ContainsFunc(out.ToDo, func(other health.Finding) bool {
-			return other.About == f.About && other.Text == f.Text && other.Urgency == f.Urgency
-		})
-		if !isKnown {
+		at := slices.IndexFunc(out.ToDo, func(other health.Finding) bool { return other.About == f.About && other.Text == f.Text })
+		if at < 0 {
 			out.ToDo = append(out.ToDo, f)
+		} else if out.ToDo[at].Urgency == health.Note {
+			out.ToDo[at].Urgency = f.Urgency
 		}
 	}
 	health.Sort(out.ToDo)
@@ -227,7 +228,7 @@ func serverChecks(zone servedZone, server *fsmpb.ApexServer, scope cli.DNSScope)
 		ip, ok := netip.AddrFromSlice(raw)
 		switch {
 		case !ok:
-		case cli.IsDocumentationAddress(ip):
+		case probe.IsDocumentationAddress(ip):
 			checks = append(checks, func(context.Context) []health.Finding {
 				return finding(health.Soon, tld,
 					fmt.Sprintf("its name server %s has the address %s, which is for documentation only", server.GetName(), ip),
@@ -272,7 +273,7 @@ func checkServer(zone servedZone, name, address, network string) doctorCheck {
 		}
 		return finding(health.Soon, tld,
 			fmt.Sprintf("its name server %s does not answer over %s at %s: %s", name, strings.ToUpper(network), address, problem),
-			"look at dns.listen of the node there, and let UDP and TCP through on port 53")
+			"let UDP and TCP through on port 53; if it is a node, look at its dns.listen, and otherwise tell its operator")
 	}
 }
 

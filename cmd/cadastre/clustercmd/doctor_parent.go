@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/miekg/dns"
 
@@ -59,8 +60,16 @@ func (c *parentCheck) run(ctx context.Context) (findings []health.Finding) {
 			delegations = []*observe.Delegation{{DS: ds}}
 		}
 	}
+	walks := map[string][]observe.Visit{} // the parent's servers nearly always say the same
 	for _, d := range delegations {
-		for _, f := range c.child.Compare(d) {
+		visits, isWalked := walks[d.String()]
+		if !isWalked {
+			visits = c.network().Walk(ctx, &c.child, d, nil, time.Now())
+			walks[d.String()] = visits
+		}
+		reach := observe.Reach{IsServed: slices.ContainsFunc(visits, observe.Visit.HasZone), Works: slices.ContainsFunc(visits, observe.Visit.Works)}
+		findings = append(findings, c.rejected(visits)...)
+		for _, f := range c.child.Compare(d, reach) {
 			urgency := f.GetUrgency()
 			if urgency == health.Note && !c.child.IsFollowing { // whoever runs doctor expects the delegation to work
 				urgency = health.Soon
@@ -70,6 +79,30 @@ func (c *parentCheck) run(ctx context.Context) (findings []health.Finding) {
 		if len(d.DS) == 0 && len(c.child.Keys) > 0 && !c.child.IsFollowing {
 			text := "the zone is signed, but the parent has no DS record: nobody validates it"
 			findings = append(findings, finding(health.Soon, zone, text, "cadastre key ds "+zone)...)
+		}
+	}
+	return findings
+}
+
+// network keeps the walk within the scope.
+func (c *parentCheck) network() observe.Network {
+	exchange := func(ctx context.Context, server netip.Addr, query *dns.Msg) (*dns.Msg, error) {
+		if !c.scope.Allows(server) {
+			return nil, errors.New("its address may not be asked")
+		}
+		answer, _, err := cli.ExchangeDNS(ctx, query, net.JoinHostPort(server.String(), c.port))
+		return answer, err
+	}
+	return observe.Network{Exchange: exchange, Lookup: c.scope.LookupHost}
+}
+
+// rejected reports the servers whose zone does not validate. Those that give none are reported by
+// serverChecks, or as differences to the policy.
+func (c *parentCheck) rejected(visits []observe.Visit) (findings []health.Finding) {
+	for _, visit := range visits {
+		if visit.HasZone() && !visit.Works() {
+			text := fmt.Sprintf("validating resolvers reject its name server %s: %s", visit, visit.Problem)
+			findings = append(findings, finding(health.Soon, string(c.child.Name), text, "compare the parent's DS records, and what feeds that server")...)
 		}
 	}
 	return findings

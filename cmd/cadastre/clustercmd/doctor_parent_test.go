@@ -27,6 +27,7 @@ func parseRecords(t *testing.T, rrtype uint16, lines []string) (records []dns.RR
 }
 
 // serveRoot answers over TCP as a root server with these records of the TLD example, and returns its port.
+// It says that it offers recursion too, as some BIND servers do.
 func serveRoot(t *testing.T, lines []string) (port string) {
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
@@ -34,6 +35,7 @@ func serveRoot(t *testing.T, lines []string) (port string) {
 	}
 	server := &dns.Server{Listener: listener, Handler: dns.HandlerFunc(func(w dns.ResponseWriter, query *dns.Msg) {
 		reply := new(dns.Msg).SetReply(query)
+		reply.RecursionAvailable = true
 		if query.Question[0].Qtype == dns.TypeDS {
 			reply.Authoritative = true
 			reply.Answer = parseRecords(t, dns.TypeDS, lines)

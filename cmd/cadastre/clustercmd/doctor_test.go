@@ -82,3 +82,12 @@ func TestStoryDoctorFindsASerialThatStaysBehind(t *testing.T) {
 		t.Errorf("the findings are %+v", out.ToDo)
 	}
 }
+
+func TestDoctorRepeatsNoFindingOfStatus(t *testing.T) {
+	const text = "the parent lists none of its name servers"
+	known := []health.Finding{{Key: "ParentServersWrong/example", Urgency: health.Note, About: "example", Text: text}}
+	check := func(context.Context) []health.Finding { return finding(health.Soon, "example", text, "") }
+	if out := examine(t.Context(), known, []doctorCheck{check}); len(out.ToDo) != 1 || out.ToDo[0].Urgency != health.Soon {
+		t.Errorf("the findings are %+v", out.ToDo)
+	}
+}

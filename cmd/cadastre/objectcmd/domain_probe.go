@@ -88,7 +88,7 @@ func serverAddresses(ctx context.Context, scope cli.DNSScope, servers []*cluster
 			switch ip, err := netip.ParseAddr(address); {
 			case err != nil:
 				answer.problem = "this is no IP address"
-			case cli.IsDocumentationAddress(ip):
+			case probe.IsDocumentationAddress(ip):
 				answer.problem = "the address is for documentation only"
 			case !scope.Allows(ip):
 				answer.skipped = "it is outside this machine (--outside)"

@@ -1,0 +1,214 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/miekg/dns"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
+	"cadastre/fsm/fsmpb"
+	"cadastre/store"
+)
+
+const (
+	// parentInterval is how often a parent is asked about a zone that has not changed.
+	parentInterval = 10 * time.Minute
+	// repairInterval is how often it is asked while the zone does not resolve. So a repair shows soon, and
+	// no outdated referral makes anything urgent.
+	repairInterval = time.Minute
+	// maxParentSilence is how long a parent may give no answer before that is a warning.
+	maxParentSilence = 24 * time.Hour
+)
+
+// watchedZone is a zone to which the leader walks from its parent.
+type watchedZone struct {
+	child Child
+	// server is the setting signing.parent_server that holds for it.
+	server string
+	// above is its TLD, if its parent is a zone of this cluster. The delegation then comes from the state.
+	above     *watchedZone
+	mayBeLive bool
+	stored    store.ZoneWalk
+
+	// delegation is the parent's latest answer, or nil.
+	delegation *Delegation
+	// askedAt is by the machine's clock, and askedAtWorld by worldTime.
+	askedAt, askedAtWorld time.Time
+	// failure is why there has been no answer since silentSince.
+	failure     error
+	silentSince time.Time
+
+	// isOutdated is set from a change of the zone or its delegation until the next walk.
+	isOutdated bool
+	// compared are the findings about the delegation.
+	compared []*clusterpb.NodeFinding
+	servers  servers
+	// workedElsewhereAt is when the DS records last validated a zone that is not this registry's.
+	workedElsewhereAt time.Time
+}
+
+// newWatchedZone goes on where the leader before has stopped.
+func newWatchedZone(server string, stored store.ZoneWalk, registryNow time.Time) *watchedZone {
+	w := &watchedZone{server: server, isOutdated: true}
+	w.servers = servers{isLive: stored.IsLive(), answered: stored.Answered, walkedAt: time.Now()}
+	if !stored.FailingSince.IsZero() {
+		w.servers.failingSince = w.servers.walkedAt.Add(-registryNow.Sub(stored.FailingSince))
+	}
+	return w
+}
+
+// setChild has the parent asked again after a change of the zone, since an earlier answer then proves nothing.
+func (w *watchedZone) setChild(child Child) {
+	if !reflect.DeepEqual(w.child, child) {
+		w.child = child
+		w.askedAt = time.Time{}
+		w.isOutdated = true
+		w.compared = nil
+	}
+}
+
+func (w *watchedZone) setDelegation(d *Delegation) {
+	if w.delegation == nil || !slices.Equal(digestsOf(w.delegation.DS), digestsOf(d.DS)) {
+		w.workedElsewhereAt = time.Time{}
+		w.isOutdated = true
+	}
+	w.delegation = d
+}
+
+func digestsOf(records []dns.RR) (digests []string) {
+	for _, ds := range recordsOfType[*dns.DS](records) {
+		digests = append(digests, ds.Digest)
+	}
+	slices.Sort(digests)
+	return digests
+}
+
+func (w *watchedZone) hasWrongDS() bool {
+	return slices.ContainsFunc(w.compared, func(f *clusterpb.NodeFinding) bool { return f.GetUrgency() == health.Now })
+}
+
+func (w *watchedZone) isFailing() bool { return !w.servers.failingSince.IsZero() }
+
+func (w *watchedZone) isParentDue(now time.Time) bool {
+	interval := parentInterval
+	if w.isFailing() || (w.failure == nil && w.hasWrongDS()) {
+		interval = repairInterval
+	}
+	return w.above == nil && max(time.Since(w.askedAt), now.Sub(w.askedAtWorld)) >= interval
+}
+
+func (w *watchedZone) noteParent(delegation *Delegation, err error, now time.Time) {
+	w.askedAt = time.Now()
+	w.askedAtWorld = now
+	if w.failure == nil {
+		w.silentSince = now
+	}
+	w.failure = err
+	if err == nil {
+		w.setDelegation(delegation)
+		w.isOutdated = true
+	}
+}
+
+// isWalkDue reports whether the servers are to be asked. A zone that fails is asked at each check. No zone
+// becomes live while its parent is silent, or is a zone of this cluster that is not live.
+func (w *watchedZone) isWalkDue() bool {
+	hasStart := w.delegation != nil && (w.above == nil || w.above.servers.isLive)
+	isDue := w.isOutdated || w.isFailing() || time.Since(w.servers.walkedAt) >= serverInterval
+	return isDue && (hasStart || w.servers.isLive)
+}
+
+// walk asks the zone's name servers, and judges them and the delegation.
+func (w *watchedZone) walk(ctx context.Context, network Network, state *store.Store, clocks ...time.Time) error {
+	began := time.Now()
+	var d Delegation
+	if w.delegation != nil {
+		d = *w.delegation
+	}
+	visits := network.Walk(ctx, &w.child, &d, w.servers.answered, clocks...)
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	return state.View(func(tx *store.ReadTx) error { // it is now as new as any answer
+		data := readOwnData(tx, w.child.Name)
+		if data == nil {
+			return nil
+		}
+		reachesOwn := w.servers.note(&w.child, data, visits, began)
+		w.servers.isLive = w.mayBeLive && (w.servers.isLive || reachesOwn)
+		works := w.servers.works
+		if works && !reachesOwn {
+			w.workedElsewhereAt = began
+		}
+		if w.above == nil && (w.failure == nil || w.compared != nil) {
+			w.compared = w.child.Compare(&d, Reach{
+				IsLive:   w.servers.isLive,
+				IsServed: slices.ContainsFunc(visits, Visit.HasZone),
+				Works:    works || began.Sub(w.workedElsewhereAt) < maxFailure, // one lost answer wakes nobody
+			})
+		}
+		switch {
+		case works, !w.servers.isLive, w.hasWrongDS(), w.servers.mayBeBehindNAT(tx):
+			w.servers.failingSince = time.Time{}
+		case !w.isFailing():
+			w.servers.failingSince = began
+		}
+		w.isOutdated = false
+		return nil
+	})
+}
+
+// news returns the command that brings the stored state up to date, or nil.
+func (w *watchedZone) news() *fsmpb.ZoneWalked {
+	wasFailing := !w.stored.FailingSince.IsZero()
+	isStored := w.stored.IsLive() && wasFailing == w.isFailing() && slices.Equal(w.stored.Answered, w.servers.answered)
+	if !w.servers.isLive || isStored {
+		return nil
+	}
+	walked := &fsmpb.ZoneWalked{Tld: string(w.child.Name), Fails: w.isFailing()}
+	for _, server := range w.servers.answered {
+		walked.Answered = append(walked.Answered, &fsmpb.ServerAddress{Name: string(server.Name), Address: server.Address})
+	}
+	return walked
+}
+
+func (w *watchedZone) findings(now time.Time) (findings, coming []*clusterpb.NodeFinding) {
+	if !w.hasWrongDS() { // which fails at every server, and is the cause
+		findings, coming = w.servers.findings(w.child.Name)
+	}
+	return slices.Concat(w.compared, findings, w.silence(now), w.withoutReferral()), coming
+}
+
+// silence notes at once a server that has never answered, which may be mistyped.
+func (w *watchedZone) silence(now time.Time) []*clusterpb.NodeFinding {
+	isLong := now.Sub(w.silentSince) >= maxParentSilence
+	if w.failure == nil || (w.delegation != nil && !isLong) {
+		return nil
+	}
+	urgency := health.Note
+	if isLong && !w.child.IsFollowing {
+		urgency = health.Soon
+	}
+	return []*clusterpb.NodeFinding{{
+		Kind: KindParentSilent, Urgency: urgency, About: string(w.child.Name),
+		Text: fmt.Sprintf("its parent's server %s has given no usable answer since %s: %v",
+			w.server, w.silentSince.UTC().Format(time.RFC3339), w.failure),
+		Command: "check signing.parent_server in the TLD's policy, and that the voters can reach it over TCP",
+	}}
+}
+
+func (w *watchedZone) withoutReferral() []*clusterpb.NodeFinding {
+	if w.above != nil || w.delegation == nil || w.delegation.HasServers {
+		return nil
+	}
+	return []*clusterpb.NodeFinding{{
+		Kind: "ParentUnwatched", Urgency: health.Note, About: string(w.child.Name),
+		Text:    w.server + " gives no referral, so nobody checks the parent's NS records and glue",
+		Command: "set signing.parent_server to a name server of the parent that does not serve this zone too",
+	}}
+}
