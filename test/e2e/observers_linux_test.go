@@ -30,7 +30,7 @@ import (
 
 var (
 	observerSeed   = flag.Uint64("observer-seed", 1, "seed of TestObserversAndStatusAgree")
-	observerFaults = flag.Int("observer-faults", 4, "how many faults it draws")
+	observerFaults = flag.Int("observer-faults", 4, "how many faults it draws; every other one is of the public servers")
 )
 
 const (
@@ -43,10 +43,14 @@ const (
 // observed is a registry of three nodes below a signed root, with a validating resolver and a registrar that look at it.
 type observed struct {
 	*offlineCluster
-	root   *dnslab.Root
-	random *rand.Rand
-	clocks map[string]*shiftedClock
-	names  int
+	lab    *dnslab.Lab
+	layout layout
+	// secondaries are those of the layout, by address.
+	secondaries map[string]*dnslab.Server
+	root        *dnslab.Root
+	random      *rand.Rand
+	clocks      map[string]*shiftedClock
+	names       int
 }
 
 // observedFault breaks something, and returns what repairs it.
@@ -55,19 +59,31 @@ type observedFault struct {
 	cause func(*observed) (repair func())
 }
 
-// TestObserversAndStatusAgree draws faults. Whenever Unbound or the registrar keeps failing, status must
-// have a new finding. After the repair both must work again, and that finding must end.
+// TestObserversAndStatusAgree draws a layout of name servers, and faults. Whenever Unbound or the registrar keeps
+// failing, status must have a new finding. After the repair both must work again, and that finding must end.
 func TestObserversAndStatusAgree(t *testing.T) {
 	lab := dnslab.Enter(t, dnslab.Programs()...)
 	if lab == nil {
 		return
 	}
 	o := startObserved(t, lab)
+	o.awaitLive()
 	o.awaitWell("at the start", nil)
 	requireLines(t, "doctor", o.try("n1", "doctor", "--resolver", dnslab.Resolver).Stdout, "All is well.")
 	faults := observedFaults()
 	o.random.Shuffle(len(faults), func(i, j int) { faults[i], faults[j] = faults[j], faults[i] })
-	for _, fault := range faults[:min(*observerFaults, len(faults))] {
+	public := o.layout.faults()
+	o.random.Shuffle(len(public), func(i, j int) { public[i], public[j] = public[j], public[i] })
+	for i := range *observerFaults {
+		if i%2 == 0 {
+			fault := public[i/2%len(public)]
+			repair := fault.cause(o)
+			explanation := o.watchPublic(fault)
+			repair()
+			o.awaitWell("after "+fault.name, explanation)
+			continue
+		}
+		fault := faults[i/2%len(faults)]
 		before := o.findings()
 		repair := fault.cause(o)
 		explanation := o.awaitAgreement(fault.name, before)
@@ -98,8 +114,8 @@ func observedFaults() []observedFault {
 		{"two clocks are ahead", func(o *observed) func() { return o.setClocksAhead(2) }},
 		{"a key is replaced without the parent", (*observed).replaceKey},
 		{"the parent has a mistyped DS record", atParent(`(DS\s+\d+ \d+ \d+ )\w{8}`, "${1}00000000")},
-		{"the parent has one old address", atParent(`198\.18\.0\.12`, "198.18.0.99")},
-		{"the parent has only old addresses", atParent(`198\.18\.0\.1`, "198.18.0.9")},
+		{"the parent has one old address", atParent(`198\.18\.0\.[12]2`, "198.18.0.99")},
+		{"the parent has only old addresses", atParent(`198\.18\.0\.`, "198.18.9.")},
 		{"the parent has dropped the TLD", atParent(`(?s).*`, "")},
 		{"a certificate lacks the host name", certificate("--host", "127.0.0.1,localhost")},
 		{"a certificate has expired", certificate("--host", "127.0.0.1,localhost,"+observedHost, "--lifetime", "5s")},
@@ -119,24 +135,29 @@ max_period_years = 10
 min_name_servers = 1
 apex_ttl_seconds = 1
 delegation_ttl_seconds = 1
-soa = { mname = 'a.nic.example', rname = 'h.nic.example', refresh_seconds = 1800, retry_seconds = 900, expire_seconds = 604800, minimum_seconds = 1 }
+soa = { mname = 'a.nic.example', rname = 'h.nic.example', refresh_seconds = 10, retry_seconds = 5, expire_seconds = 60, minimum_seconds = 1 }
 signing = { denial = 'nsec3', opt_out = true, dnskey_ttl_seconds = 1, ds_ttl_seconds = 1, propagation_seconds = 1 }
 apex_servers = [
-  { name = 'a.nic.example', addresses = ['198.18.0.11'] },
-  { name = 'b.nic.example', addresses = ['198.18.0.12'] },
-  { name = 'c.nic.example', addresses = ['198.18.0.13'] },
+  { name = 'a.nic.example', addresses = ['%s'] },
+  { name = 'b.nic.example', addresses = ['%s'] },
+  { name = 'c.nic.example', addresses = ['%s'] },
 ]
 records = [{ name = 'epp.nic', type = 'A', data = '198.18.0.11' }]
 `
 
 func startObserved(t *testing.T, lab *dnslab.Lab) *observed {
-	t.Logf("seed %d", *observerSeed)
 	binary := buildWithShiftedClock(t)
-	o := &observed{random: rand.New(rand.NewPCG(*observerSeed, 0)), clocks: map[string]*shiftedClock{}}
-	o.offlineCluster = killAll(t, devtest.Start(t, program(t), "--tld-file", clitest.TempFile(t, "policy.toml", observedPolicy)))
+	o := &observed{lab: lab, random: rand.New(rand.NewPCG(*observerSeed, 0)), clocks: map[string]*shiftedClock{}}
+	o.layout = layouts()[*observerSeed%uint64(len(layouts()))]
+	t.Logf("seed %d: %s", *observerSeed, o.layout.name)
+	lab.Run("", "ip", "rule", "add", "pref", "2", "lookup", "local") // so that rules can drop local packets
+	lab.Run("", "ip", "rule", "del", "pref", "0")
+	policy := fmt.Sprintf(observedPolicy, o.layout.public[0], o.layout.public[1], o.layout.public[2])
+	o.offlineCluster = killAll(t, devtest.Start(t, program(t), "--tld-file", clitest.TempFile(t, "policy.toml", policy)))
 	for i, n := range o.info.Nodes {
 		o.editSettings(n.ID, func(text string) string {
 			text = strings.Replace(text, "[dns]\nlisten = [", fmt.Sprintf("[dns]\nlisten = ['198.18.0.1%d:53', ", i+1), 1)
+			text += o.layout.nodeSettings()
 			return regexp.MustCompile(`\[epp\]\nlisten = (.)127.0.0.1`).ReplaceAllString(text, "[epp]\nhost = '"+observedHost+"'\nlisten = $1")
 		})
 		o.certify(n.ID)
@@ -144,6 +165,8 @@ func startObserved(t *testing.T, lab *dnslab.Lab) *observed {
 		o.startWith(binary, n.ID)
 	}
 	o.waitVoters("n1", 3)
+	o.operate("n1", "tld", "add", secondLevel, "--yes")
+	o.startProvider()
 	o.root = lab.StartResolver(o.delegation())
 	o.operate("n1", "tld", "set", "example", "signing.parent_server="+dnslab.RootAddress+":53", "--yes")
 	noError(t, o.order("create", "host", "ns.hoster.test"))
@@ -156,7 +179,7 @@ func (o *observed) delegation() string {
 	noError(o.t, json.Unmarshal([]byte(o.operate("n1", "key", "ds", "example", "--json")), &ds))
 	text := strings.Join(ds, "\n")
 	for i, letter := range "abc" {
-		text += fmt.Sprintf("\nexample. NS %c.nic.example.\n%[1]c.nic.example. A 198.18.0.1%d", letter, i+1)
+		text += fmt.Sprintf("\nexample. NS %c.nic.example.\n%[1]c.nic.example. A %s", letter, o.layout.public[i])
 	}
 	return text
 }
@@ -296,16 +319,12 @@ func (o *observed) findings() []health.Finding {
 	return status.ToDo
 }
 
-// explains reports whether a finding is grave enough. If the parent leads to none of the nodes, that is not urgent.
+// explains reports whether a finding is grave enough.
 func explains(f health.Finding, hasResolverFailed bool) bool {
-	switch {
-	case strings.Contains(f.Text, "lists none of its name servers"), strings.Contains(f.Text, "no longer delegates it"):
-		return true
-	case hasResolverFailed:
+	if hasResolverFailed {
 		return f.Urgency == health.Now
-	default:
-		return f.Urgency != health.Note && !strings.HasPrefix(f.Key, "Elections/") // the test causes those
 	}
+	return f.Urgency != health.Note && !strings.HasPrefix(f.Key, "Elections/") // the test causes those
 }
 
 // awaitAgreement returns the keys of the new findings that explain the observers' failure, or none if they are content.
@@ -319,6 +338,7 @@ func (o *observed) awaitAgreement(fault string, before []health.Finding) (keys [
 		}
 		lastFailure = time.Now()
 		findings := o.findings()
+		o.requireNoFalseAlarm(fault, findings)
 		for _, f := range findings {
 			isNew := !slices.ContainsFunc(before, func(old health.Finding) bool { return old.Key == f.Key })
 			if isNew && explains(f, resolver != nil) {
@@ -340,7 +360,7 @@ func (o *observed) awaitAgreement(fault string, before []health.Finding) (keys [
 // awaitWell waits until the observers are content, nothing is urgent, and the findings with the keys have ended.
 func (o *observed) awaitWell(when string, keys []string) {
 	await.NoError(o.t, noticeWithin, "all is well "+when, func() error {
-		if err := errors.Join(o.look()); err != nil {
+		if err := errors.Join(errors.Join(o.look()), resolveZone(secondLevel)); err != nil {
 			return err
 		}
 		findings := o.findings()
