@@ -33,7 +33,7 @@ func (m *importer) readRegistrarIDs(file, encoding string) error {
 	defer func() { _ = f.Close() }() // only read
 	text, err := textfile.NamedReader(f, encoding)
 	if err == nil {
-		err = m.readIDs(file, text)
+		err = m.readIDs(file, text, func(int, []string) error { return nil })
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
@@ -41,7 +41,8 @@ func (m *importer) readRegistrarIDs(file, encoding string) error {
 	return nil
 }
 
-func (m *importer) readIDs(file string, text io.Reader) error {
+// readIDs first passes the two ids of each line to check, which may change them.
+func (m *importer) readIDs(file string, text io.Reader, check func(line int, ids []string) error) error {
 	rows, err := rowfile.NewReader(text, []rowfile.Column{{Name: "old", Others: []string{"oldid"}}, {Name: "new", Others: []string{"newid"}}})
 	if err != nil {
 		return err
@@ -54,7 +55,14 @@ func (m *importer) readIDs(file string, text io.Reader) error {
 		if err != nil {
 			return err
 		}
+		hadIDs := row[0] != "" || row[1] != ""
+		err = check(line, row)
+		if err != nil {
+			return err
+		}
 		switch other, found := m.registrarIDs[row[0]]; {
+		case hadIDs && row[0] == "" && row[1] == "": // both are struck out
+			continue
 		case row[0] == "" || row[1] == "":
 			return fmt.Errorf("line %d: a row needs both the old and the new id", line)
 		case found && other != row[1]:

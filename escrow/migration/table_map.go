@@ -36,7 +36,7 @@ type tableMap struct {
 	columns                   []*mappedColumn
 	statusNames, registrarIDs map[string]string
 	dateLayout, encoding      string
-	backslashes               string
+	backslashes, struck       string
 	// place is the time zone for times that have none. days is set if the map names no time zone
 	// either.
 	place *time.Location
@@ -141,7 +141,7 @@ func (w *tableMap) takeAll(section, key string, value any) error {
 }
 
 func takesOneValue(section, key string) bool {
-	isSetting := section == "" && slices.Contains([]string{"date_format", "time_zone", "encoding", "backslashes"}, key)
+	isSetting := section == "" && slices.Contains([]string{"date_format", "time_zone", "encoding", "backslashes", struckKey}, key)
 	return isSetting || section == "defaults" || section == "registrar_ids"
 }
 
@@ -173,6 +173,11 @@ func (w *tableMap) take(section, key, value string) (err error) {
 		w.backslashes = value
 		if value != backslashEscapes && value != backslashText {
 			return fmt.Errorf("want %q or %q", backslashEscapes, backslashText)
+		}
+	case section == "" && key == struckKey:
+		w.struck = value
+		if value != struckDrop && value != struckKeep {
+			return fmt.Errorf("want %q or %q", struckDrop, struckKeep)
 		}
 	case key == ignoreKey, canMap(kind, key):
 		w.columns = append(w.columns, &mappedColumn{kind: kind, field: key, heading: value})

@@ -72,6 +72,7 @@ func (s *Tables) writeProposal(m *importer, mapping *tableMap, path string) erro
 	}
 	p.line("# These are guesses. The fields are listed by: cadastre import csv --help")
 	p.writeDateFormat()
+	p.writeStruck()
 	for _, t := range p.tables {
 		p.writeColumns(t)
 	}
@@ -108,6 +109,20 @@ func (p *proposal) valuesFor(isWanted func(field string) bool) (values []string)
 	}
 	slices.Sort(values)
 	return slices.Compact(values)
+}
+
+func (p *proposal) writeStruck() {
+	rows := 0
+	for _, t := range p.tables {
+		rows += t.struckRows
+	}
+	if rows == 0 {
+		return
+	}
+	p.line("# Rows with struck-out text: %d. With %q it is not read, and a row whose name is struck out is left out.", rows, struckDrop)
+	p.line("# Remove the # before the right one:")
+	p.line("# %s = %q", struckKey, struckDrop)
+	p.line("# %s = %q", struckKey, struckKeep)
 }
 
 // writeColumns writes the section of the map for a table, which mentions every column.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"maps"
 	"math"
 	"regexp"
 	"slices"
@@ -40,6 +41,8 @@ type sample struct {
 	kind    registry.ObjectKind
 	columns []*column
 	rows    int
+	// struckRows counts those with struck-out text.
+	struckRows int
 }
 
 // readSample reads a whole table, since a column may have its first value in the last row.
@@ -58,7 +61,7 @@ func (s *Tables) readSample(m *importer, kind registry.ObjectKind, encoding stri
 		found.columns = append(found.columns, &column{heading: printable(heading)})
 	}
 	for m.failed() == nil {
-		values, _, err := rows.Next()
+		values, line, err := rows.Next()
 		_, isBroken := errors.AsType[*rowfile.RowError](err)
 		switch {
 		case isBroken: // the import reports it
@@ -70,7 +73,7 @@ func (s *Tables) readSample(m *importer, kind registry.ObjectKind, encoding stri
 		case err != nil:
 			return nil, err
 		case kind != registry.KindDomain || slices.ContainsFunc(values, nameEnding.MatchString): // not a total
-			found.add(values)
+			found.add(values, f.doubts(line))
 		}
 	}
 	return nil, m.failed()
@@ -124,9 +127,15 @@ func countFilled(cells []string) (count int) {
 	return count
 }
 
-func (s *sample) add(values []string) {
+func (s *sample) add(values []string, doubts rowDoubts) {
 	s.rows++
+	if slices.ContainsFunc(slices.Collect(maps.Keys(doubts)), doubts.isStruck) {
+		s.struckRows++
+	}
 	for i, value := range values {
+		if doubts.isStruck(i) && isFilled(doubts[i].Unstruck) { // the old and the new value together would be neither
+			value = doubts[i].Unstruck
+		}
 		if !isFilled(value) {
 			continue
 		}

@@ -49,6 +49,8 @@ type table struct {
 	fields  [][]string
 	hasTabs bool
 	isSheet bool
+	// doubts returns those about the cells of a line.
+	doubts func(line int) rowDoubts
 	// fieldPrefix is the prefix that the names of this table's fields have in the map file.
 	fieldPrefix string
 	// holder describes the columns of a domain table that hold the registrant's data. It is nil if
@@ -140,9 +142,10 @@ func (s *Tables) readTable(m *importer, t *table) error {
 	m.reportHiddenRows(file, f)
 	t.nameColumns(rows.Headings)
 	if t.columnsOf(t.key()) == 0 {
-		return s.readTableOfIDs(m, t.mapping.encoding)
+		return s.readTableOfIDs(m, t.mapping, rows.Headings)
 	}
 	t.isSheet = f.sheet != nil
+	t.doubts = f.doubts
 	t.hasTabs = rows.HasTabs()
 	if t.hasTabs && t.mapping.backslashes == backslashEscapes {
 		rows.DisableQuoting() // a program that writes backslash escapes does not quote values
@@ -162,17 +165,27 @@ func (m *importer) missingHeadings(file string, t *table) error {
 }
 
 // readTableOfIDs reads the table of registrars again, as a list of their old and new ids.
-func (s *Tables) readTableOfIDs(m *importer, encoding string) error {
+func (s *Tables) readTableOfIDs(m *importer, mapping *tableMap, headings []string) error {
 	info, err := os.Stat(s.Registrars)
 	if err == nil && !info.Mode().IsRegular() {
 		return errors.New("a list of old and new ids is read twice, so it cannot come from a pipe: save it as a file")
 	}
-	f, err := s.open(m, registry.KindRegistrar, encoding)
+	f, err := s.open(m, registry.KindRegistrar, mapping.encoding)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Close() }() // only read
-	return m.readIDs(s.Registrars, f)
+	from, to := idColumns(headings)
+	return m.readIDs(s.Registrars, f, func(line int, ids []string) error {
+		all := f.doubts(line)
+		doubts := rowDoubts{0: all[from], 1: all[to]}
+		mapping.dropStruck(ids, doubts)
+		problem := cmp.Or(mapping.doubtAbout("an id", ids[0], doubts[0]), mapping.doubtAbout("an id", ids[1], doubts[1]))
+		if problem != "" {
+			return fmt.Errorf("line %d: %s", line, problem)
+		}
+		return nil
+	})
 }
 
 func (m *importer) readObjects(file string, t *table, rows *rowfile.Table) error {
@@ -201,6 +214,8 @@ func (m *importer) readRows(file string, t *table, rows *rowfile.Table) ([]int, 
 	for m.failed() == nil {
 		values, line, err := rows.Next()
 		at.line = line
+		doubts := t.doubts(line)
+		t.mapping.dropStruck(values, doubts)
 		broken, isBroken := errors.AsType[*rowfile.RowError](err)
 		switch {
 		case isBroken:
@@ -209,8 +224,10 @@ func (m *importer) readRows(file string, t *table, rows *rowfile.Table) ([]int, 
 			return filledCells, nil
 		case err != nil:
 			return filledCells, err
+		case doubts.isStruck(key) && values[key] == "":
+			m.note(nil, "%s:%d: the row is left out, since its %s is struck out", file, line, t.key())
 		case !slices.ContainsFunc(values, isFilled):
-		case t.isTotal(values):
+		case t.isTotal(values) && !t.isUncalculated(doubts):
 			m.note(nil, "%s:%d: the row has neither a name nor an expiry, and is left out as a total or a caption", file, line)
 		default:
 			for i, value := range values {
@@ -218,17 +235,26 @@ func (m *importer) readRows(file string, t *table, rows *rowfile.Table) ([]int, 
 					filledCells[i]++
 				}
 			}
-			r := t.row(at.sibling(t.kind, "", roleObject), values)
-			if t.kind != registry.KindRegistrar {
-				r.Sponsor = cmp.Or(r.GetSponsor(), m.defaults["sponsor"])
-			}
-			if t.holder != nil {
-				m.foundHolder(t.holder, r, values)
-			}
-			m.found(r)
+			m.foundRow(t, at.sibling(t.kind, "", roleObject), values, doubts)
 		}
 	}
 	return filledCells, m.failed()
+}
+
+// foundRow fills a record from its row, and passes it on with the holder that the row describes.
+func (m *importer) foundRow(t *table, r *record, values []string, doubts rowDoubts) {
+	isSure := t.checkCells(r, values, doubts)
+	t.row(r, values)
+	if t.kind != registry.KindRegistrar {
+		r.Sponsor = cmp.Or(r.GetSponsor(), m.defaults["sponsor"])
+	}
+	if !isSure { // the row may be that of any object, so a following TLD must not miss one
+		m.damaged[t.kind] = true
+	}
+	if isSure && t.holder != nil {
+		m.foundHolder(t.holder, r, values)
+	}
+	m.found(r)
 }
 
 // brokenRow refuses a row whose cells do not match the headings. fromKey holds the row's cells from

@@ -1,6 +1,8 @@
 package workbook
 
 import (
+	"errors"
+	"io"
 	"regexp"
 	"strconv"
 	"strings"
@@ -23,8 +25,6 @@ var (
 	formatLiterals = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|[\\_*].`)
 	// dateCodes matches the days, years and names of months in what is left.
 	dateCodes = regexp.MustCompile(`(?i)[dy]|mmm`)
-	// digitTemplate matches a format that adds zeros or signs to whole numbers, as 00000 does.
-	digitTemplate = regexp.MustCompile(`^[#0 ()+/-]*0[#0 ()+/-]*$`)
 	// errorValue matches what a formula gives when it fails.
 	errorValue = regexp.MustCompile(`^#(N/A|NAME\?|[A-Z/0]+!)$`)
 )
@@ -32,9 +32,59 @@ var (
 // IsErrorValue reports whether a cell has the result of a formula that failed, such as #N/A.
 func IsErrorValue(cell string) bool { return errorValue.MatchString(cell) }
 
+// style is what the first pass needs of the style of a cell.
+type style struct {
+	isStruck bool
+	digits   digitFormat
+}
+
+// readStyles returns them in the order by which cells refer to them.
+func (p parts) readStyles() ([]style, error) {
+	if p.find(stylesPath) == nil {
+		return nil, nil
+	}
+	var part struct {
+		Formats []struct {
+			ID   int    `xml:"numFmtId,attr"`
+			Code string `xml:"formatCode,attr"`
+		} `xml:"numFmts>numFmt"`
+		Fonts []struct {
+			Strike *struct {
+				Value string `xml:"val,attr"`
+			} `xml:"strike"`
+		} `xml:"fonts>font"`
+		Styles []struct {
+			Format int `xml:"numFmtId,attr"`
+			Font   int `xml:"fontId,attr"`
+		} `xml:"cellXfs>xf"`
+	}
+	err := p.decode(stylesPath, &part)
+	if err != nil && !errors.Is(err, io.EOF) { // an empty part has no styles
+		return nil, err
+	}
+	formats := map[int]digitFormat{}
+	for _, format := range part.Formats {
+		if !isDateFormat(format.Code) {
+			formats[format.ID] = parseDigitFormat(format.Code)
+		}
+	}
+	isStruck := map[int]bool{}
+	for i, font := range part.Fonts {
+		isStruck[i] = font.Strike != nil && isOn(font.Strike.Value)
+	}
+	var styles []style
+	for _, s := range part.Styles {
+		styles = append(styles, style{isStruck: isStruck[s.Font], digits: formats[s.Format]})
+	}
+	return styles, nil
+}
+
+func isDateFormat(code string) bool {
+	return dateCodes.MatchString(formatLiterals.ReplaceAllString(code, ""))
+}
+
 // showValues changes the formats in memory, so that the display of a cell is its value. A date
-// gets dateFormat. Only templates of digits stay, since they hold the leading zeros of postal codes
-// and telephone numbers.
+// gets dateFormat.
 func showValues(file *excelize.File) error {
 	if file.Styles.CellXfs == nil {
 		return nil
@@ -51,12 +101,9 @@ func showValues(file *excelize.File) error {
 			continue
 		}
 		code, isCustom := codes[*style.NumFmtID]
-		code = formatLiterals.ReplaceAllString(code, "")
-		switch {
-		case dateCodes.MatchString(code), !isCustom && isBuiltInDate(*style.NumFmtID):
+		styles[i].NumFmtID = new(unusedFormatID)
+		if isDateFormat(code) || (!isCustom && isBuiltInDate(*style.NumFmtID)) {
 			styles[i].NumFmtID = dateFormatID
-		case !digitTemplate.MatchString(code):
-			styles[i].NumFmtID = new(unusedFormatID)
 		}
 	}
 	return nil
@@ -83,8 +130,7 @@ func isBuiltInDate(id int) bool {
 	return false
 }
 
-// withDate writes the date that dateFormat has marked, and leaves any other cell as it is. A time
-// at 00:00 becomes a date, since a cell does not tell the two apart.
+// withDate writes the date that dateFormat has marked, and leaves any other cell as it is.
 func withDate(cell string, countsFrom1904 bool) string {
 	number, isDate := strings.CutPrefix(cell, dateMark)
 	if !isDate {
@@ -98,5 +144,10 @@ func withDate(cell string, countsFrom1904 bool) string {
 	if err != nil {
 		return number
 	}
+	return dateText(at)
+}
+
+// dateText writes a time at 00:00 as a date, since a cell does not tell the two apart.
+func dateText(at time.Time) string {
 	return strings.TrimSuffix(at.Format(time.DateTime), " 00:00:00")
 }

@@ -28,6 +28,9 @@ type layout struct {
 	merged []cellRange
 	// hiddenRows are those of the hidden rows that have values.
 	hiddenRows []int
+	// noted and lengths are in the order of the cells.
+	noted   []notedCell
+	lengths cellLengths
 }
 
 // cellRange includes its last row and column. All count from 1.
@@ -36,46 +39,49 @@ type cellRange struct{ top, left, bottom, right int }
 // layoutReader takes the tokens of a sheet.
 type layoutReader struct {
 	layout
-	// texts is the number of texts that cells can refer to.
-	texts       int
-	row, column int
-	isHidden    bool
-	cell        cell
+	texts  *sharedTexts
+	styles []style
+	// isUncalculated is set if the workbook asks to be calculated when it is opened.
+	isUncalculated bool
+	row, column    int
+	isHidden       bool
+	cell           cell
 	// element is the name of the innermost one that is open, or "" once that has ended.
 	element string
 }
 
-// cell is what has been read of the current one.
-type cell struct {
-	// kind is "s" for the number of a text, and "str" for a text that a formula gave.
-	kind                            string
-	hasFormula, hasResult, isFilled bool
-	textNumber                      string
-}
-
 func (p parts) readLayout(ctx context.Context, sheetPath string) (*layout, error) {
-	texts, err := p.countTexts(ctx)
+	texts, err := p.readTexts(ctx)
 	if err != nil {
 		return nil, err
 	}
-	r := &layoutReader{texts: texts}
+	styles, err := p.readStyles()
+	if err != nil {
+		return nil, err
+	}
+	book, err := p.readBook()
+	if err != nil {
+		return nil, err
+	}
+	r := &layoutReader{texts: texts, styles: styles, isUncalculated: isTrue(book.Calculation.IsDue)}
 	err = p.eachToken(ctx, sheetPath, r.take)
 	if err != nil {
 		return nil, err
 	}
 	slices.SortFunc(r.merged, func(a, b cellRange) int { return a.top - b.top })
-	return &r.layout, nil
+	return new(r.layout), nil // a copy, so that the texts are freed
 }
 
 func (r *layoutReader) take(token xml.Token) error {
+	r.cell.inline.take(token)
 	switch token := token.(type) {
 	case xml.StartElement:
 		r.element = token.Name.Local
 		return r.begin(token)
 	case xml.CharData:
 		r.cell.isFilled = r.cell.isFilled || r.element == "v" || r.element == "t"
-		if r.element == "v" && r.cell.kind == "s" {
-			r.cell.textNumber += string(token)
+		if r.element == "v" {
+			r.cell.value += string(token)
 		}
 	case xml.EndElement:
 		r.element = ""
@@ -110,15 +116,18 @@ func (r *layoutReader) beginRow(element xml.StartElement) error {
 	if err != nil || row <= r.row || row > excelize.TotalRows {
 		return damaged(fmt.Errorf("row %.20q follows row %d", number, r.row))
 	}
-	hidden := attribute(element, "hidden")
 	r.row = row
 	r.column = 0
-	r.isHidden = hidden == "1" || hidden == "true"
+	r.isHidden = isTrue(attribute(element, "hidden"))
 	return nil
 }
 
 func (r *layoutReader) beginCell(element xml.StartElement) error {
 	r.cell = cell{kind: attribute(element, "t")}
+	index, _ := strconv.Atoi(cmp.Or(attribute(element, "s"), "0")) // any other text counts as 0 too
+	if 0 <= index && index < len(r.styles) {
+		r.cell.style = r.styles[index]
+	}
 	name := attribute(element, "r")
 	if name == "" {
 		r.column++
@@ -133,34 +142,36 @@ func (r *layoutReader) beginCell(element xml.StartElement) error {
 }
 
 func (r *layoutReader) endCell() error {
-	c := r.cell
-	switch {
-	case c.hasFormula && !c.isFilled && !c.hasResult:
-		return fmt.Errorf("cell %s has a formula without a stored result: open the workbook in a spreadsheet program, and save it again", r.cellName())
-	case !c.isFilled:
+	c := &r.cell
+	if !c.isFilled && !r.lacksResult() {
 		return nil
-	case r.column > maxColumns:
-		return fmt.Errorf("cell %s has a value, and a table has at most %d columns: clear the cell", r.cellName(), maxColumns)
-	case c.kind == "s" && !r.hasText(c.textNumber):
-		return damaged(fmt.Errorf("the text of cell %s is missing", r.cellName()))
+	}
+	if r.column > maxColumns {
+		return fmt.Errorf("cell %s has a value, and a table has at most %d columns: clear the cell", cellName(r.column, r.row), maxColumns)
 	}
 	r.width = max(r.width, r.column)
 	if r.isHidden {
 		r.hiddenRows = append(r.hiddenRows, r.row)
 		r.isHidden = false // so that the row counts once
 	}
-	return nil
+	switch {
+	case c.kind == "s" && c.isFilled:
+		index, err := strconv.Atoi(strings.TrimSpace(c.value))
+		if err != nil || index < 0 || index >= len(r.texts.lengths) {
+			return damaged(fmt.Errorf("the text of cell %s is missing", cellName(r.column, r.row)))
+		}
+		return r.noteCell(r.texts.withFonts[index], int(r.texts.lengths[index]))
+	case c.inline.text != nil:
+		return r.noteCell(c.inline.text, min(1, c.inline.text.shortestLength()))
+	default:
+		return r.noteCell(nil, min(1, len(strings.TrimSpace(c.value))))
+	}
 }
 
-func (r *layoutReader) hasText(number string) bool {
-	index, err := strconv.Atoi(strings.TrimSpace(number))
-	return err == nil && index >= 0 && index < r.texts
-}
-
-func (r *layoutReader) cellName() string {
-	name, err := excelize.CoordinatesToCellName(r.column, r.row)
+func cellName(column, row int) string {
+	name, err := excelize.CoordinatesToCellName(column, row)
 	if err != nil {
-		return fmt.Sprintf("%d of row %d", r.column, r.row)
+		return fmt.Sprintf("%d of row %d", column, row)
 	}
 	return name
 }

@@ -13,9 +13,9 @@ import (
 
 // The places of the parts in the archive, as all known programs write them (ECMA-376 part 1).
 const (
-	workbookPath  = "xl/workbook.xml"
-	relationsPath = "xl/_rels/workbook.xml.rels"
-	textsPath     = "xl/sharedStrings.xml"
+	workbookPath = "xl/workbook.xml"
+	stylesPath   = "xl/styles.xml"
+	textsPath    = "xl/sharedStrings.xml"
 )
 
 // parts are the XML documents in the archive of a workbook.
@@ -85,24 +85,47 @@ func (p parts) eachToken(ctx context.Context, name string, fn func(xml.Token) er
 	return ctx.Err()
 }
 
-// sheets returns all of them, hidden ones too, in the order of their tabs.
-func (p parts) sheets() ([]sheetPart, error) {
-	if p.find(workbookPath) == nil {
+// bookPart is the main part of a workbook.
+type bookPart struct {
+	path   string
+	Sheets []struct {
+		Name     string `xml:"name,attr"`
+		Relation string `xml:"id,attr"`
+	} `xml:"sheets>sheet"`
+	Calculation struct {
+		IsDue string `xml:"fullCalcOnLoad,attr"`
+	} `xml:"calcPr"`
+}
+
+func (p parts) readBook() (*bookPart, error) {
+	book := &bookPart{path: workbookPath}
+	if p.find(book.path) == nil {
+		ofArchive, _ := p.relations("") // an archive without them is no workbook
+		for _, r := range ofArchive {
+			if strings.HasSuffix(r.Type, "/officeDocument") && path.Dir(r.Target) == "xl" && path.Ext(r.Target) == ".xml" {
+				book.path = r.Target
+			}
+		}
+	}
+	if p.find(book.path) == nil {
 		return nil, errors.New("the file is a ZIP archive or a spreadsheet of another format: save the sheet as .xlsx or CSV, or unpack the archive")
 	}
-	var book struct {
-		Sheets []struct {
-			Name     string `xml:"name,attr"`
-			Relation string `xml:"id,attr"`
-		} `xml:"sheets>sheet"`
-	}
-	err := p.decode(workbookPath, &book)
+	return book, p.decode(book.path, book)
+}
+
+// sheets returns all of them, hidden ones too, in the order of their tabs.
+func (p parts) sheets() ([]sheetPart, error) {
+	book, err := p.readBook()
 	if err != nil {
 		return nil, err
 	}
-	paths, err := p.relations()
+	relations, err := p.relations(book.path)
 	if err != nil {
 		return nil, err
+	}
+	paths := map[string]string{}
+	for _, r := range relations {
+		paths[r.ID] = r.Target
 	}
 	var sheets []sheetPart
 	for _, sheet := range book.Sheets {
@@ -111,27 +134,30 @@ func (p parts) sheets() ([]sheetPart, error) {
 	return sheets, nil
 }
 
-// relations returns the paths of the parts that the workbook refers to, by their ids.
-func (p parts) relations() (map[string]string, error) {
+type relation struct {
+	ID     string `xml:"Id,attr"`
+	Type   string `xml:"Type,attr"`
+	Target string `xml:"Target,attr"`
+}
+
+// relations returns those of a part, or with "" those of the archive. Their targets are whole paths.
+func (p parts) relations(of string) ([]relation, error) {
 	var list struct {
-		Relations []struct {
-			ID     string `xml:"Id,attr"`
-			Target string `xml:"Target,attr"`
-		} `xml:"Relationship"`
+		Relations []relation `xml:"Relationship"`
 	}
-	err := p.decode(relationsPath, &list)
+	dir, name := path.Split(of)
+	err := p.decode(dir+"_rels/"+name+".rels", &list)
 	if err != nil {
 		return nil, err
 	}
-	paths := map[string]string{}
-	for _, relation := range list.Relations {
-		target, isAbsolute := strings.CutPrefix(relation.Target, "/")
+	for i, r := range list.Relations {
+		target, isAbsolute := strings.CutPrefix(r.Target, "/")
 		if !isAbsolute {
-			target = path.Join(path.Dir(workbookPath), target)
+			target = path.Join(dir, target)
 		}
-		paths[relation.ID] = target
+		list.Relations[i].Target = target
 	}
-	return paths, nil
+	return list.Relations, nil
 }
 
 // hasValues reports whether a sheet has more than empty cells with formats.
@@ -148,21 +174,7 @@ func (p parts) hasValues(ctx context.Context, sheetPath string) (bool, error) {
 	return isFilled, err
 }
 
-// countTexts returns how many texts there are for cells to refer to by number.
-func (p parts) countTexts(ctx context.Context) (int, error) {
-	if p.find(textsPath) == nil {
-		return 0, nil
-	}
-	count := 0
-	err := p.eachToken(ctx, textsPath, func(token xml.Token) error {
-		start, isStart := token.(xml.StartElement)
-		if isStart && start.Name.Local == "si" {
-			count++
-		}
-		return nil
-	})
-	return count, err
-}
+func isTrue(value string) bool { return value == "1" || value == "true" }
 
 func attribute(element xml.StartElement, name string) string {
 	for _, a := range element.Attr {

@@ -2,9 +2,11 @@ package workbook
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -26,11 +28,14 @@ type Sheet struct {
 	text bytes.Buffer
 	// open has the merged ranges that reach into that row.
 	open []mergedValue
+	// doubts has those of the rows that were read, by row and index of the column.
+	doubts map[int]map[int]*Doubt
 }
 
 type mergedValue struct {
 	cellRange
 	value string
+	doubt *Doubt
 }
 
 // Width returns the number of cells in each row that has values.
@@ -38,6 +43,13 @@ func (s *Sheet) Width() int { return s.layout.width }
 
 // HiddenRows returns the numbers of the hidden rows that have values. They are read like all others.
 func (s *Sheet) HiddenRows() []int { return s.layout.hiddenRows }
+
+// TakeDoubts returns those about a row that has been read, by the index of the column, and forgets them.
+func (s *Sheet) TakeDoubts(row int) map[int]*Doubt {
+	doubts := s.doubts[row]
+	delete(s.doubts, row)
+	return doubts
+}
 
 // Close removes the temporary files.
 func (s *Sheet) Close() error { return errors.Join(s.rows.Close(), s.file.Close()) }
@@ -57,7 +69,7 @@ func (s *Sheet) Read(p []byte) (int, error) {
 // nextRow returns no cells for a row without a value of its own, even if merged cells reach into it.
 func (s *Sheet) nextRow() ([]string, error) {
 	if !s.rows.Next() {
-		return nil, io.EOF // readLayout has refused what else could end the rows
+		return nil, cmp.Or(s.layout.lengths.check(excelize.TotalRows, nil), io.EOF)
 	}
 	s.row++
 	values, err := s.rows.Columns()
@@ -66,7 +78,12 @@ func (s *Sheet) nextRow() ([]string, error) {
 	}
 	cells := make([]string, s.layout.width)
 	copy(cells, values)
-	err = s.openMerged(cells)
+	err = s.layout.lengths.check(s.row, cells)
+	if err != nil {
+		return nil, err
+	}
+	doubts := s.applyNoted(cells)
+	err = s.openMerged(cells, doubts)
 	if err != nil {
 		return nil, err
 	}
@@ -76,12 +93,30 @@ func (s *Sheet) nextRow() ([]string, error) {
 	}
 	for _, merged := range s.open {
 		cells[merged.left-1] = merged.value
+		doubts[merged.left-1] = merged.doubt
+	}
+	maps.DeleteFunc(doubts, func(column int, doubt *Doubt) bool { return doubt == nil || cells[column] == "" })
+	if len(doubts) > 0 {
+		s.doubts[s.row] = doubts
 	}
 	return cells, nil
 }
 
+// applyNoted gives the cells of the row the values that the first pass has noted, and returns its doubts.
+func (s *Sheet) applyNoted(cells []string) map[int]*Doubt {
+	doubts := map[int]*Doubt{}
+	for len(s.layout.noted) > 0 && int(s.layout.noted[0].row) <= s.row {
+		noted := s.layout.noted[0]
+		s.layout.noted = s.layout.noted[1:]
+		column := int(noted.column) - 1
+		cells[column] = cmp.Or(noted.value, cells[column])
+		doubts[column] = noted.doubt
+	}
+	return doubts
+}
+
 // openMerged ends the ranges above the row, and takes the values of those that begin in it.
-func (s *Sheet) openMerged(cells []string) error {
+func (s *Sheet) openMerged(cells []string, doubts map[int]*Doubt) error {
 	s.open = slices.DeleteFunc(s.open, func(merged mergedValue) bool { return merged.bottom < s.row })
 	for len(s.layout.merged) > 0 && s.layout.merged[0].top == s.row {
 		next := s.layout.merged[0]
@@ -93,7 +128,7 @@ func (s *Sheet) openMerged(cells []string) error {
 		if slices.ContainsFunc(s.open, overlaps) {
 			return damaged(fmt.Errorf("merged cells overlap in row %d", s.row))
 		}
-		s.open = append(s.open, mergedValue{next, cells[next.left-1]})
+		s.open = append(s.open, mergedValue{next, cells[next.left-1], doubts[next.left-1]})
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 // Package workbook reads a sheet of an .xlsx file as CSV text, so that the rules for tables hold
 // for both. Excelize reads the cells, one row at a time. What it tells only of a sheet that is
 // wholly in memory, such as merged cells and formulas, comes from an earlier pass (layout.go).
+// That pass also finds struck-out text, and checks that Excelize loses no value (cells.go).
 //
 // Start with workbook.go.
 package workbook
@@ -138,7 +139,7 @@ func openSheet(path, name string, found *layout, tempDir string) (*Sheet, error)
 		return nil, errors.Join(damaged(err), file.Close())
 	}
 	countsFrom1904 := properties.Date1904 != nil && *properties.Date1904
-	return &Sheet{file: file, rows: rows, layout: found, countsFrom1904: countsFrom1904}, nil
+	return &Sheet{file: file, rows: rows, layout: found, countsFrom1904: countsFrom1904, doubts: map[int]map[int]*Doubt{}}, nil
 }
 
 func damaged(err error) error {

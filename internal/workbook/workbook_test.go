@@ -104,23 +104,29 @@ func wantText(t *testing.T, parts map[string]string, want string) {
 // which is day 1, and one more for the 29 February that spreadsheets give to 1900.
 func TestCellsGiveTheirValues(t *testing.T) {
 	for cell, want := range map[string]string{
-		`<c s="1"><v>46447</v></c>`:                  "2027-03-01",
-		`<c s="2"><v>46447</v></c>`:                  "2027-03-01",
-		`<c s="2"><v>46447.75</v></c>`:               "2027-03-01 18:00:00",
-		`<c s="2"><v>46447.99999999</v></c>`:         "2027-03-02",
-		`<c s="2"><f>B1+365</f><v>46447</v></c>`:     "2027-03-01",
-		`<c s="2" t="d"><v>2027-03-01</v></c>`:       "2027-03-01",
-		`<c s="2" t="s"><v>2</v></c>`:                "20270301",
-		`<c><v>46447</v></c>`:                        "46447",
-		`<c s="2"><v>0</v></c>`:                      "0.0000000",
-		`<c s="3"><v>123</v></c>`:                    "00123",
-		`<c s="4"><v>265991234567</v></c>`:           "265991234567",
-		`<c s="5"><v>3600</v></c>`:                   "3600",
-		`<c s="6"><v>0.5</v></c>`:                    "0.5",
-		`<c t="b"><v>1</v></c>`:                      "TRUE",
-		`<c t="s"><v>1</v></c>`:                      "second",
-		`<c t="str"><f>"a"&amp;"b"</f><v>ab</v></c>`: "ab",
-		text("A1", "a;&quot;b&quot;,&#10;next line"): `a;""b"",` + workbook.LineBreak + "next line",
+		`<c s="1"><v>46447</v></c>`:                                     "2027-03-01",
+		`<c s="2"><v>46447</v></c>`:                                     "2027-03-01",
+		`<c s="2"><v>46447.75</v></c>`:                                  "2027-03-01 18:00:00",
+		`<c s="2"><v>46447.99999999</v></c>`:                            "2027-03-02",
+		`<c s="2"><f>B1+365</f><v>46447</v></c>`:                        "2027-03-01",
+		`<c s="2" t="d"><v>2027-03-01</v></c>`:                          "2027-03-01",
+		`<c s="2" t="d"><v>2027-03-01T00:00:00</v></c>`:                 "2027-03-01",
+		`<c t="d"><v>2027-03-01T18:00:00.000Z</v></c>`:                  "2027-03-01 18:00:00",
+		`<c><v>123456789012345</v></c>`:                                 "123456789012345",
+		`<c s="3"><v>1234567890123450</v></c>`:                          "1.23456789012345E+15",
+		`<c t="str"><f>A2</f><v>a_x000D_b_x005F_x0041_</v></c>`:         "a" + workbook.LineBreak + "b_x0041_",
+		`<c t="inlineStr"><is><t>a</t><rPh><t>guide</t></rPh></is></c>`: "a",
+		`<c s="2" t="s"><v>2</v></c>`:                                   "20270301",
+		`<c><v>46447</v></c>`:                                           "46447",
+		`<c s="2"><v>0</v></c>`:                                         "0.0000000",
+		`<c s="3"><v>123</v></c>`:                                       "00123",
+		`<c s="4"><v>265991234567</v></c>`:                              "265991234567",
+		`<c s="5"><v>3600</v></c>`:                                      "3600",
+		`<c s="6"><v>0.5</v></c>`:                                       "0.5",
+		`<c t="b"><v>1</v></c>`:                                         "TRUE",
+		`<c t="s"><v>1</v></c>`:                                         "second",
+		`<c t="str"><f>"a"&amp;"b"</f><v>ab</v></c>`:                    "ab",
+		text("A1", "a;&quot;b&quot;,&#10;next line"):                    `a;""b"",` + workbook.LineBreak + "next line",
 	} {
 		wantText(t, book(oneRow(cell)), `"`+want+"\"\n")
 	}
@@ -128,9 +134,9 @@ func TestCellsGiveTheirValues(t *testing.T) {
 
 // The system of 1904 begins 1462 days later.
 func TestDatesOfOldMacs(t *testing.T) {
-	parts := book(oneRow(`<c s="1"><v>44985</v></c>`))
+	parts := book(oneRow(`<c s="1"><v>44985</v></c><c s="1" t="d"><v>2027-03-01T00:00:00Z</v></c>`))
 	parts["xl/workbook.xml"] = strings.Replace(parts["xl/workbook.xml"], "<workbookPr/>", `<workbookPr date1904="1"/>`, 1)
-	wantText(t, parts, "\"2027-03-01\"\n")
+	wantText(t, parts, `"2027-03-01","2027-03-01"`+"\n")
 }
 
 func TestLinesAreRowsAndMergedCellsHoldForEach(t *testing.T) {
@@ -179,15 +185,13 @@ func TestSeveralFilledSheetsNeedAChoice(t *testing.T) {
 
 func TestBadSheetsAreRefusedWithTheirCause(t *testing.T) {
 	for sheet, want := range map[string]string{
-		oneRow(`<c r="C1"><f>A1+1</f></c>`):                                           "cell C1 has a formula without a stored result",
-		oneRow(`<c r="C1"><f>A1+1</f><v/></c>`):                                       "cell C1 has a formula without a stored result",
-		oneRow(`<c r="C1" t="str"><f>A1</f></c>`):                                     "cell C1 has a formula without a stored result",
-		oneRow(`<c r="B1" t="s"><v>3</v></c>`):                                        "the text of cell B1 is missing",
-		oneRow(text("XFD1", "a")):                                                     "at most 256 columns",
-		oneRow(text("B1", "a") + text("A1", "b")):                                     `cell "A1" is out of place`,
-		oneRow(text("A1", "a") + "<c>"):                                               "damaged",
-		oneRow(""):                                                                    "no sheet of the workbook has values",
-		oneRow(text("A1", "a")) + `<mergeCell ref=""/>`:                               "no range of cells",
+		oneRow(`<c r="C1" s=""><v>7</v></c>`):           "the value of cell C1 cannot be read",
+		oneRow(`<c r="B1" t="s"><v>3</v></c>`):          "the text of cell B1 is missing",
+		oneRow(text("XFD1", "a")):                       "at most 256 columns",
+		oneRow(text("B1", "a") + text("A1", "b")):       `cell "A1" is out of place`,
+		oneRow(text("A1", "a") + "<c>"):                 "damaged",
+		oneRow(""):                                      "no sheet of the workbook has values",
+		oneRow(text("A1", "a")) + `<mergeCell ref=""/>`: "no range of cells",
 		oneRow(text("B1", "a")) + `<mergeCell ref="A1:B1"/><mergeCell ref="B1:B2"/>`:  "merged cells overlap in row 1",
 		`<sheetData><row r="2">` + text("A2", "a") + `</row><row r="1"/></sheetData>`: `row "1" follows row 2`,
 	} {

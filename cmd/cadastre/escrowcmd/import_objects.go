@@ -34,9 +34,10 @@ name, is taken over and listed. No message is sent. Nothing is deleted, unless t
 registry: it then becomes equal to the files (see "cadastre import follow").
 
 All files are read before anything changes; sorting takes about twice their size in the directory of the
-report. Started again, an import continues where it stopped. Objects that only imports have touched take
-the values of a corrected file. At the end the objects and the zone are read back. The exit status is 1
-if they differ from the files; the report has file and line, and the name by which --accept takes a loss.`
+report, and a workbook up to twenty times its size. Started again, an import continues where it stopped.
+Objects that only imports have touched take the values of a corrected file. At the end the objects and the
+zone are read back. The exit status is 1 if they differ from the files; the report has file and line, and
+the name by which --accept takes a loss.`
 
 // objectImport holds the flags and the connection of an import. It implements migration.Registry
 // and migration.Follower by calling the cluster.
