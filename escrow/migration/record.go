@@ -60,6 +60,8 @@ type record struct {
 	problem string
 	// loss describes data that were read and cannot be imported, as addLoss writes it.
 	loss string
+	// digest stands for the imported cells of a table's row. It is 0 for any other record.
+	digest uint64
 }
 
 func (r *record) kind() registry.ObjectKind { return registry.ObjectKind(r.GetKind()) }
@@ -103,9 +105,9 @@ type pile struct {
 const (
 	// keyTailBytes follow the group in a key: a separator, the role and the number.
 	keyTailBytes = 10
-	// headBytes is the size of the five numbers that precede the problem, the loss and the object
-	// in an encoded record.
-	headBytes = 20
+	// headBytes is the size of the five numbers and the digest that precede the problem, the loss
+	// and the object in an encoded record.
+	headBytes = 28
 )
 
 func (p *pile) add(group string, r *record) (err error) {
@@ -115,6 +117,7 @@ func (p *pile) add(group string, r *record) (err error) {
 	for _, n := range [...]int{r.deposit, r.file, r.line, len(r.problem), len(r.loss)} {
 		p.buffer = binary.BigEndian.AppendUint32(p.buffer, uint32(n))
 	}
+	p.buffer = binary.BigEndian.AppendUint64(p.buffer, r.digest)
 	if p.buffer, err = (proto.MarshalOptions{}).MarshalAppend(append(append(p.buffer, r.problem...), r.loss...), r.ImportedObject); err != nil {
 		return fmt.Errorf("sort what line %d says: %w", r.line, err)
 	}
@@ -127,6 +130,7 @@ func decodeRecord(key, value []byte) (*record, error) {
 		return nil, errors.New("a temporary file is damaged")
 	}
 	r := &record{ImportedObject: &fsmpb.ImportedObject{}, role: role(key[len(key)-keyTailBytes+1]), deposit: number(0), file: number(1), line: number(2)}
+	r.digest = binary.BigEndian.Uint64(value[headBytes-8:])
 	problemEnd := headBytes + number(3)
 	lossEnd := problemEnd + number(4)
 	r.problem, r.loss = string(value[headBytes:problemEnd]), string(value[problemEnd:lossEnd])

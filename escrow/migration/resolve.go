@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -81,17 +82,23 @@ func (m *importer) latest(records []*record) (wholes []*record) {
 	return wholes
 }
 
-// onlyOne returns the first of the records of an object, or nil if there is none. If there are
-// several, it adds a problem to the first, since nobody can tell which is right.
+// onlyOne returns the first of the records of an object, or nil if there is none. Equal rows
+// of a table are one. Any other record adds a problem to the first, since nobody can tell which is right.
 func (m *importer) onlyOne(wholes []*record) *record {
 	if len(wholes) == 0 {
 		return nil
 	}
 	first := wholes[0]
 	for _, r := range wholes[1:] {
-		if !m.hasHolders || r.kind() != registry.KindContact {
+		switch {
+		case r.digest != 0 && r.digest == first.digest:
+			m.note(r, "the row equals line %d in all imported columns, and counts once", first.line)
+			for problem := range strings.Lines(r.problem) { // only this row may be struck out
+				first.addProblem(strings.TrimSuffix(problem, "\n"))
+			}
+		case !m.hasHolders || r.kind() != registry.KindContact:
 			first.addProblem(fmt.Sprintf("it is there twice, also in line %d, and neither is taken: remove the wrong one", r.line))
-		} else {
+		default:
 			first.addProblem(fmt.Sprintf("line %d seems to have the same holder with other data, and neither is taken: "+
 				"make them equal, or give two people different ids in the column registrant", r.line))
 		}

@@ -139,6 +139,8 @@ type importer struct {
 	sent pile
 	// hasHolders is set if the table of domains has their registrants too, and lacksMap if a heading is unknown.
 	hasHolders, lacksMap bool
+	// domainSheet is the sheet that was taken because no other of its workbook has domain names.
+	domainSheet string
 	// holders has those registrants, once for each row.
 	holders pile
 	// In a dry run, missingHosts has the hosts that would not be imported, and published has the

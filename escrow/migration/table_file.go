@@ -1,10 +1,12 @@
 package migration
 
 import (
+	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -33,7 +35,7 @@ func (s *Tables) open(m *importer, kind registry.ObjectKind, encoding string) (*
 	file := s.file(kind)
 	sheetName := s.Sheets[tableName(kind)]
 	if workbook.IsWorkbook(file) {
-		sheet, err := workbook.Open(m.ctx, file, sheetName, m.Dir)
+		sheet, err := m.openSheet(kind, file, sheetName)
 		if errors.Is(err, workbook.ErrChooseSheet) {
 			return nil, fmt.Errorf("%w with --sheet %s=NAME", err, tableName(kind))
 		}
@@ -41,6 +43,9 @@ func (s *Tables) open(m *importer, kind registry.ObjectKind, encoding string) (*
 			return nil, err
 		}
 		return &tableFile{Reader: sheet, Closer: sheet, sheet: sheet}, nil
+	}
+	if workbook.IsOldOrLocked(file) {
+		return nil, errors.New("the file is an .xls workbook, or one with a password: save it as .xlsx without a password")
 	}
 	f, err := os.Open(file)
 	if err != nil {
@@ -54,6 +59,57 @@ func (s *Tables) open(m *importer, kind registry.ObjectKind, encoding string) (*
 		return nil, errors.Join(err, f.Close())
 	}
 	return &tableFile{Reader: text, Closer: f}, nil
+}
+
+// openSheet takes for the domains the only sheet that has names of this registry, if none is named.
+func (m *importer) openSheet(kind registry.ObjectKind, file, name string) (*workbook.Sheet, error) {
+	if kind != registry.KindDomain || name != "" {
+		return workbook.Open(m.ctx, file, name, m.Dir)
+	}
+	sheet, err := workbook.Open(m.ctx, file, m.domainSheet, m.Dir)
+	several, isSeveral := errors.AsType[*workbook.SeveralSheetsError](err)
+	if !isSeveral {
+		return sheet, err
+	}
+	var withNames, others []string
+	for _, candidate := range several.Names {
+		if m.mayHaveNames(file, candidate) {
+			withNames = append(withNames, candidate)
+		} else {
+			others = append(others, candidate)
+		}
+	}
+	if len(withNames) != 1 {
+		return nil, err
+	}
+	m.domainSheet = withNames[0]
+	m.note(nil, "%s: only the sheet %q has domain names, so these are left out: %s", file, m.domainSheet, quotedList(others))
+	return workbook.Open(m.ctx, file, m.domainSheet, m.Dir)
+}
+
+// mayHaveNames reports whether a sheet has a cell with a name below a level of this registry, or
+// cannot be read to its end.
+func (m *importer) mayHaveNames(file, name string) bool {
+	sheet, err := workbook.Open(m.ctx, file, name, m.Dir)
+	if err != nil {
+		return true
+	}
+	defer func() { _ = sheet.Close() }() // only read
+	isName := func(cell string) bool {
+		cell = strings.TrimSpace(cell)
+		return !strings.ContainsAny(cell, "@/ ") && m.isUnderOurTLD(cell) && !m.isLevel(cell)
+	}
+	rows := csv.NewReader(sheet)
+	for m.failed() == nil {
+		cells, err := rows.Read()
+		if errors.Is(err, io.EOF) {
+			return false
+		}
+		if err != nil || slices.ContainsFunc(cells, isName) {
+			break
+		}
+	}
+	return true
 }
 
 // rows reads up to the headings, as rowfile.NewTable does. The cells of a sheet cannot slip into

@@ -63,10 +63,10 @@ func TestEachTableHasItsSheet(t *testing.T) {
 	require(t, book.SetSheetRow("People", "A1", &[]string{"id", "name", "email", "city", "country_code"}))
 	require(t, book.SetSheetRow("People", "A2", &[]string{"ada", "Ada", "ada@mail.test", "Oslo", "NO"}))
 	w, source := worldOfAcme(t, false), saved(t, book)
-	_, _, err := w.try(source, migration.Options{})
-	wantAll(t, fmt.Sprint(err), `the sheets "Sheet1", "People" have values`, "--sheet domains=NAME")
-
 	source.Contacts = source.Domains
+	_, _, err := w.try(source, migration.Options{})
+	wantAll(t, fmt.Sprint(err), `the sheets "Sheet1", "People" have values`, "--sheet contacts=NAME")
+
 	source.Sheets = map[string]string{"domains": firstSheet, "contacts": "People"}
 	w.take(source, migration.Options{})
 	want(t, "Ada", w.contact(w.domain("one.example").Registrant).Postal[0].Name)
@@ -86,16 +86,21 @@ func TestARemarkBesideTheTableIsAColumnWithoutAHeading(t *testing.T) {
 
 func TestOnlyTotalsAndCaptionsAreLeftOut(t *testing.T) {
 	for row, isLeftOut := range map[string]bool{
-		"Total,2,,":             true,
-		"Total: 2 names,,,":     true,
-		",,Sum,EUR 1'200.50":    true,
-		"2,,,":                  true,
-		"Names of companies,,,": true,
-		"shop,,,":               false,
-		"shop,01.03.2029,,":     false,
-		",2029-03-01,,":         false,
-		"shop,,Ada Gross,12":    false,
-		"shop.example,,,12":     false,
+		"Total,2,,":              true,
+		"Total: 2 names,,,":      true,
+		",,Sum,EUR 1'200.50":     true,
+		"2,,,":                   true,
+		"Names of companies,,,":  true,
+		"TOTAL,,,":               true,
+		"Total .example:,2,,":    true,
+		".example,,,":            true,
+		"Total shop.example,2,,": false,
+		"Total,2,,shop.example":  false,
+		"shop,,,":                false,
+		"shop,01.03.2029,,":      false,
+		",2029-03-01,,":          false,
+		"shop,,Ada Gross,12":     false,
+		"shop.example,,,12":      false,
 	} {
 		source := domainRows(t, "name,expires_at,sponsor,fee\none.example,2029-06-01,,\n"+row+"\n")
 		s, report, err := worldOfAcme(t, false).try(withMap(t, source, "ignore = ['fee']\ndate_format = 'DD.MM.YYYY'"), migration.Options{DryRun: true})
@@ -103,5 +108,57 @@ func TestOnlyTotalsAndCaptionsAreLeftOut(t *testing.T) {
 		if strings.Contains(report, "left out as a total") != isLeftOut || (s.Domains.Refused == 0) != isLeftOut {
 			t.Errorf("%s: %d refused:\n%s", row, s.Domains.Refused, report)
 		}
+	}
+}
+
+func TestCaptionsAndTotalsOfALevelAreLeftOut(t *testing.T) {
+	w := worldOfAcme(t, false)
+	options := migration.Options{DryRun: true}
+	source := domainRows(t, "name,expires_at\nco.example,\none.example,2029-06-01\nTotal co.example,1\n")
+	s, _, err := w.try(source, options)
+	require(t, err)
+	want(t, "2", s.Domains.Refused)
+
+	w.addTLD("co.example")
+	s = w.take(source, options, ":2: the row has neither", ":4: the row has neither")
+	want(t, "1 0", s.Domains.Created, s.Domains.Refused)
+}
+
+func TestTheOnlySheetWithNamesIsTaken(t *testing.T) {
+	book := workbookOf(t, []any{"Level", "Price"}, []any{".example", 12}, []any{"Ask desk@nic.example"})
+	must(book.NewSheet("Names"))
+	require(t, book.SetSheetRow("Names", "A1", &[]string{"name", "expires_at"}))
+	require(t, book.SetSheetRow("Names", "A2", &[]string{"one.example", "2029-06-01"}))
+	w := worldOfAcme(t, false)
+	s := w.take(saved(t, book), migration.Options{}, `only the sheet "Names" has domain names, so these are left out: ["Sheet1"]`)
+	want(t, "1", s.Domains.Created)
+
+	require(t, book.SetCellStr(firstSheet, "A4", "gold.example"))
+	_, _, err := w.try(saved(t, book), migration.Options{})
+	wantAll(t, fmt.Sprint(err), `the sheets "Sheet1", "Names" have values`, "--sheet domains=NAME")
+}
+
+func TestAnOldOrLockedWorkbookIsToBeSavedAgain(t *testing.T) {
+	source := &migration.Tables{Registrar: "acme", Domains: writeFile(t, "names.xls", "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")}
+	_, _, err := worldOfAcme(t, false).try(source, migration.Options{})
+	wantAll(t, fmt.Sprint(err), "save it as .xlsx without a password")
+}
+
+func TestRowsThatAreEqualInAllImportedColumnsAreOne(t *testing.T) {
+	source := domainRows(t, "Server,"+sheetHead+
+		"a,one.example,2029-06-01,Ada,ada@mail.test,Oslo,NO\nb,one.example,2029-06-01,Ada,ada@mail.test,Oslo,NO\n"+
+		"a,two.example,2029-06-01,Ada,ada@mail.test,Oslo,NO\na,two.example,2029-06-01,Bo,bo@mail.test,Oslo,NO\n")
+	w := worldOfAcme(t, false)
+	s := w.takeAsForecast(withMap(t, source, "ignore = ['Server']"), migration.Options{}, "one.example\tthe row equals line 2", "two.example\tit is there twice")
+	want(t, "1 1 Ada", s.Domains.Created, s.Domains.Refused, w.contact(w.domain("one.example").Registrant).Postal[0].Name)
+}
+
+func TestAFinalDotMakesNoOtherFormatOfDates(t *testing.T) {
+	const rows = "name,expires_at\none.example,25.03.2030\ntwo.example,26.03.2030.\nlate.example,27.03.2030. 14:30\nbad.example,3/28/2030\n"
+	for _, format := range []string{"DD.MM.YYYY", "DD.MM.YYYY."} {
+		w := worldOfAcme(t, false)
+		w.take(withMap(t, domainRows(t, rows), "date_format = '"+format+"'"), migration.Options{}, `"3/28/2030"; want a date in the map's date_format, `+format)
+		want(t, "2030-03-25 00:00:00 2030-03-26 00:00:00 2030-03-27 14:30:00",
+			w.domain("one.example").ExpiresAt, w.domain("two.example").ExpiresAt, w.domain("late.example").ExpiresAt)
 	}
 }

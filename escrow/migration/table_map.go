@@ -35,7 +35,8 @@ const (
 type tableMap struct {
 	columns                   []*mappedColumn
 	statusNames, registrarIDs map[string]string
-	dateLayout, encoding      string
+	dateFormat, dateLayout    string
+	encoding                  string
 	backslashes, struck       string
 	// place is the time zone for times that have none. days is set if the map names no time zone
 	// either.
@@ -163,6 +164,7 @@ func (w *tableMap) take(section, key, value string) (err error) {
 	case !isOfFile:
 		return errors.New("the sections are domains, hosts, contacts, registrars, defaults, values.FIELD, status_names and registrar_ids")
 	case section == "" && key == "date_format":
+		w.dateFormat = value
 		w.dateLayout, err = dateLayout(value)
 	case section == "" && key == "time_zone":
 		w.place, err = time.LoadLocation(value)
@@ -204,22 +206,46 @@ func dateLayout(format string) (string, error) {
 	if read, err := time.Parse(layout, sample.Format(layout)); err != nil || !read.Equal(sample) || strings.Contains(layout, ":") {
 		return "", errors.New("want the date alone, of DD, MM or MMM, and YYYY or YY, such as 'DD.MM.YYYY'; a time of day after it is understood")
 	}
-	return layout, nil
+	return strings.TrimSuffix(layout, "."), nil
 }
 
-// timestamp returns a date of the tables in the form of RFC 3339, or as it is if it cannot be read.
-func (w *tableMap) timestamp(value string) string {
+// parseInLayout reads a date with or without a final dot.
+func parseInLayout(value, layout string, place *time.Location) (time.Time, bool) {
+	at, isRead := timetext.ParseLayout(value, layout, place)
+	if !isRead {
+		at, isRead = timetext.ParseLayout(value, layout+".", place)
+	}
+	return at.UTC(), isRead
+}
+
+// parseDate reads a date in the map's format, or in one that needs no map.
+func (w *tableMap) parseDate(value string) (time.Time, bool) {
+	at, isRead := timetext.ParseCell(value, w.dateLayout, w.place)
+	if isRead || w.dateLayout == "" {
+		return at, isRead
+	}
+	return parseInLayout(value, w.dateLayout, w.place)
+}
+
+// timestamp returns a date of the tables in the form of RFC 3339. If it cannot be read, the record
+// gets a problem, either here or when it takes the value.
+func (w *tableMap) timestamp(r *record, field, value string) string {
 	if strings.HasPrefix(value, "0000-00-00") { // MySQL's way of writing "no date"
 		return ""
 	}
-	if at, ok := timetext.ParseCell(value, w.dateLayout, w.place); ok {
+	if at, ok := w.parseDate(value); ok {
 		return w.days.instant(value, at).Format(time.RFC3339Nano)
+	}
+	plain := printable(value)
+	if w.dateFormat != "" && plain != "" && !w.isDate(plain) && !dayNumber.MatchString(plain) {
+		r.fail(field, plain, fmt.Sprintf("a date in the map's date_format, %s; the map can translate others, under [values.%s]", w.dateFormat, field))
+		return ""
 	}
 	return value
 }
 
 func (w *tableMap) isDate(value string) bool {
-	_, isRead := timetext.ParseCell(value, w.dateLayout, w.place)
+	_, isRead := w.parseDate(value)
 	return isRead
 }
 

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/internal/timetext"
 	"cadastre/registry"
 )
 
@@ -214,7 +213,7 @@ func (p *proposal) writeDateFormat() {
 	for _, format := range dateFormats() {
 		layout, _ := dateLayout(format) // all of these are valid
 		for _, date := range dates {
-			_, isRead := timetext.ParseLayout(date, layout, time.UTC)
+			_, isRead := parseInLayout(date, layout, time.UTC)
 			if isRead {
 				readable[date] = true
 				counts[format]++
@@ -233,6 +232,10 @@ func (p *proposal) writeDateFormat() {
 	case len(dates) > 0:
 		p.line("# No format was found for dates such as %s. Give one, or translate them under [values.FIELD]:", quoted(dates[0]))
 		p.line(`# date_format = "DD.MM.YYYY"`)
+	}
+	unread := slices.DeleteFunc(dates, func(date string) bool { return readable[date] })
+	if len(some) > 0 && len(unread) > 0 {
+		p.line("# No format reads dates such as %s. Translate them under [values.FIELD].", quoted(unread[0]))
 	}
 }
 

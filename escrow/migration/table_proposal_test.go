@@ -59,6 +59,8 @@ func TestAProposalHasTheFormatOfTheDates(t *testing.T) {
 		"4/3/2027 12/31/2027":        "\ndate_format = \"MM/DD/YYYY\"",
 		"4/3/2027":                   "\n# date_format = \"DD/MM/YYYY\"\n# date_format = \"MM/DD/YYYY\"",
 		"31/12/2027 12/31/2027":      "several forms",
+		"25.03.2030 26.03.2030.":     "\ndate_format = \"DD.MM.YYYY\"\n\n",
+		"25.03.2030 soon-2030":       `No format reads dates such as "soon-2030"`,
 		"4.mars.2027":                "No format was found",
 	} {
 		table := "Domain,Expiry\n"

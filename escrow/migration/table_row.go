@@ -1,6 +1,8 @@
 package migration
 
 import (
+	"crypto/sha256"
+	"encoding/binary"
 	"slices"
 	"strings"
 
@@ -63,6 +65,19 @@ func isList(field string) bool {
 		strings.HasPrefix(field, "street") || strings.HasPrefix(field, "contact_")
 }
 
+// digest returns a number that only rows share which are equal in all imported columns. It is never 0.
+func (t *table) digest(values []string) uint64 {
+	var cells []byte
+	for i, value := range values {
+		if len(t.fields[i]) > 0 {
+			cells = binary.AppendUvarint(cells, uint64(len(value)))
+			cells = append(cells, value...)
+		}
+	}
+	sum := sha256.Sum256(cells)
+	return binary.BigEndian.Uint64(sum[:]) | 1
+}
+
 // row fills the record from a row that has a value for each heading.
 func (t *table) row(r *record, values []string) *record {
 	identity := "" // is set last, since it depends on the kind and the country
@@ -87,7 +102,7 @@ func (t *table) cell(r *record, field, value string) {
 	dividers := ""
 	switch {
 	case strings.HasSuffix(field, "_at"):
-		value = t.mapping.timestamp(value)
+		value = t.mapping.timestamp(r, field, value)
 	case field == "statuses":
 		value = t.mapping.translate(value)
 	case field == "ds" || field == "key":

@@ -72,7 +72,7 @@ func (s *Tables) readSample(m *importer, kind registry.ObjectKind, encoding stri
 			return found, nil
 		case err != nil:
 			return nil, err
-		case kind != registry.KindDomain || slices.ContainsFunc(values, nameEnding.MatchString): // not a total
+		case kind != registry.KindDomain || slices.ContainsFunc(values, m.mayBeName): // not a total
 			found.add(values, f.doubts(line))
 		}
 	}

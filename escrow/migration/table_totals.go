@@ -13,17 +13,37 @@ var (
 	nameEnding = regexp.MustCompile(`\.\pL[\pL\pM]`)
 	// totalValue matches a count or an amount, perhaps with its currency.
 	totalValue = regexp.MustCompile(`^([A-Z]{3}|[^\pL\d]*) ?\d[\d.,'\pZ]*([A-Z]{3}|[^\pL\d]*)$`)
+	// totalWord matches the words that label a total by themselves.
+	totalWord = regexp.MustCompile(`(?i)^((sub-?)?totals?|sum):?$`)
 )
+
+// isRegistrable reports whether a word is a name directly below a level of this registry, and no
+// level itself.
+func (m *importer) isRegistrable(word string) bool {
+	name := registry.DomainName(canonicalName(word))
+	return !strings.ContainsAny(word, "@ ") && m.TLDs[name.Parent()] != nil && !m.isLevel(word)
+}
+
+// isLevel reports whether a word of a caption, such as ".co.xx:", names a TLD of this registry.
+func (m *importer) isLevel(word string) bool {
+	return m.TLDs[registry.DomainName(canonicalName(strings.Trim(word, ".:()")))] != nil
+}
+
+// mayBeName reports whether a cell has a word that may be meant as a domain name, and is no level.
+func (m *importer) mayBeName(cell string) bool {
+	return slices.ContainsFunc(strings.Fields(cell), func(word string) bool { return nameEnding.MatchString(word) && !m.isLevel(word) })
+}
 
 // isTotal reports whether a row of domains is a total or a caption. Such a row has neither a name
 // nor an expiry, and at most one text beside its numbers. A single word may be a name without its
-// TLD, so it needs a number. Columns that the import does not use can have any text.
-func (t *table) isTotal(values []string) bool {
+// TLD, so it needs a number unless it is a level or "Total". Columns that the import does not use
+// can have any text but a registrable name.
+func (m *importer) isTotal(t *table, values []string) bool {
 	if t.kind != registry.KindDomain {
 		return false
 	}
 	for i, value := range values {
-		if slices.Contains(t.fields[i], "name") && nameEnding.MatchString(value) {
+		if slices.Contains(t.fields[i], "name") && m.mayBeName(value) {
 			return false
 		}
 	}
@@ -34,12 +54,17 @@ func (t *table) isTotal(values []string) bool {
 		case !isFilled(value):
 		case slices.Contains(t.fields[i], "expires_at") && t.mapping.isDate(value):
 			return false
+		case m.isRegistrable(value):
+			return false
 		case totalValue.MatchString(value):
 			hasNumber = true
 		case len(t.fields[i]) > 0:
 			texts = append(texts, value)
 		}
 	}
-	hasOneCaption := len(texts) == 0 || len(texts) == 1 && (hasNumber || strings.Contains(texts[0], " "))
+	isCaption := func(text string) bool {
+		return hasNumber || strings.Contains(text, " ") || m.isLevel(text) || totalWord.MatchString(text)
+	}
+	hasOneCaption := len(texts) == 0 || (len(texts) == 1 && isCaption(texts[0]))
 	return hasOneCaption && t.columnsOf("expires_at") > 0
 }

@@ -227,7 +227,7 @@ func (m *importer) readRows(file string, t *table, rows *rowfile.Table) ([]int, 
 		case doubts.isStruck(key) && values[key] == "":
 			m.note(nil, "%s:%d: the row is left out, since its %s is struck out", file, line, t.key())
 		case !slices.ContainsFunc(values, isFilled):
-		case t.isTotal(values) && !t.isUncalculated(doubts):
+		case m.isTotal(t, values) && !t.isUncalculated(doubts):
 			m.note(nil, "%s:%d: the row has neither a name nor an expiry, and is left out as a total or a caption", file, line)
 		default:
 			for i, value := range values {
@@ -245,6 +245,7 @@ func (m *importer) readRows(file string, t *table, rows *rowfile.Table) ([]int, 
 func (m *importer) foundRow(t *table, r *record, values []string, doubts rowDoubts) {
 	isSure := t.checkCells(r, values, doubts)
 	t.row(r, values)
+	r.digest = t.digest(values)
 	if t.kind != registry.KindRegistrar {
 		r.Sponsor = cmp.Or(r.GetSponsor(), m.defaults["sponsor"])
 	}

@@ -59,7 +59,7 @@ func TestTablesInTheWordsOfAnotherRegistry(t *testing.T) {
 func TestCorrectedTablesAddWhatWasMissing(t *testing.T) {
 	w := newWorld(t, date("2027-03-01"))
 	const good = "a.example,acme,2028-01-01,holder,ns1.a.example ns2.a.example\n"
-	w.take(tables(t, good+"twice.example,acme,2028-01-01\n"+"b.example,acme,01/02/2028\nc.example,acme,2028-01-01,,,parked\nd.example,acme,2028-01-01,,ns.b.test\u00a0none,pendingRenew\ne.other,acme,2028-01-01\ntwice.example,acme,2028-01-01\n",
+	w.take(tables(t, good+"twice.example,acme,2028-01-01\n"+"b.example,acme,01/02/2028\nc.example,acme,2028-01-01,,,parked\nd.example,acme,2028-01-01,,ns.b.test\u00a0none,pendingRenew\ne.other,acme,2028-01-01\ntwice.example,acme,2029-01-01\n",
 		"holder,acme,,Jo,Town,US\n", "ns1.a.example,acme,192.0.2.300\n"), migration.Options{},
 		"it is there twice", `domains.csv:4	domain b.example	expires_at is "01/02/2028"`, `a status is "parked"`, "without the status pendingRenew", "not directly below",
 		"has an e-mail address", "without its registrant", `"192.0.2.300"`, "without its name server ns1.a.example", "it has no addresses here", "name server none,")

@@ -25,15 +25,40 @@ const (
 	maxPartInMemory = 1 << 20
 	// zipSignature begins every .xlsx file.
 	zipSignature = "PK\x03\x04"
+	// compoundSignature begins an .xls file, and an .xlsx file that a password encrypts.
+	compoundSignature = "\xd0\xcf\x11\xe0"
 )
 
 // ErrChooseSheet is returned when several sheets have values and none is named, or when the named
 // one does not exist.
 var ErrChooseSheet = errors.New("choose a sheet")
 
+// SeveralSheetsError is the ErrChooseSheet of a workbook in which several sheets have values.
+type SeveralSheetsError struct{ Names []string }
+
+func (e *SeveralSheetsError) Error() string {
+	return fmt.Sprintf("the sheets %s have values: %v", quoteAll(e.Names), ErrChooseSheet)
+}
+
+func (e *SeveralSheetsError) Unwrap() error { return ErrChooseSheet }
+
+func quoteAll(names []string) string {
+	var quoted []string
+	for _, name := range names {
+		quoted = append(quoted, fmt.Sprintf("%q", name))
+	}
+	return strings.Join(quoted, ", ")
+}
+
 // IsWorkbook reports whether a path names a regular file that begins as a workbook does. It takes
 // nothing out of a pipe.
-func IsWorkbook(path string) bool {
+func IsWorkbook(path string) bool { return beginsWith(path, zipSignature) }
+
+// IsOldOrLocked is like IsWorkbook, for the workbooks that Open cannot read: .xls files, and those
+// with a password.
+func IsOldOrLocked(path string) bool { return beginsWith(path, compoundSignature) }
+
+func beginsWith(path, signature string) bool {
 	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() {
 		return false
@@ -43,9 +68,9 @@ func IsWorkbook(path string) bool {
 		return false
 	}
 	defer func() { _ = f.Close() }() // only read
-	start := make([]byte, len(zipSignature))
+	start := make([]byte, len(signature))
 	_, err = f.ReadAt(start, 0)
-	return err == nil && string(start) == zipSignature
+	return err == nil && string(start) == signature
 }
 
 // Open returns the sheet of that name, or with an empty name the only one that has values.
@@ -103,16 +128,16 @@ func (p parts) chooseSheet(ctx context.Context, name string) (sheetPart, error) 
 		}
 		if hasValues {
 			filled = append(filled, sheet)
-			names = append(names, fmt.Sprintf("%q", sheet.name))
+			names = append(names, sheet.name)
 		}
 	}
 	switch {
 	case len(filled) == 0:
 		return sheetPart{}, errors.New("no sheet of the workbook has values: check that it is the right file")
 	case name != "":
-		return sheetPart{}, fmt.Errorf("there is no sheet %q; those with values are %s: %w", name, strings.Join(names, ", "), ErrChooseSheet)
+		return sheetPart{}, fmt.Errorf("there is no sheet %q; those with values are %s: %w", name, quoteAll(names), ErrChooseSheet)
 	case len(filled) > 1:
-		return sheetPart{}, fmt.Errorf("the sheets %s have values: %w", strings.Join(names, ", "), ErrChooseSheet)
+		return sheetPart{}, &SeveralSheetsError{Names: names}
 	default:
 		return filled[0], nil
 	}
