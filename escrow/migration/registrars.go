@@ -77,7 +77,10 @@ func (m *importer) matchRegistrars() error {
 		id, err := registry.ParseRegistrarID(m.localID(old))
 		switch have := m.Registrars[id]; {
 		case err != nil:
-			m.obstruct("the registrar %.*q needs an id of 3 to 16 letters, digits, hyphens or underscores: map it to one (old,new)", maxQuotedChars, m.localID(old))
+			m.obstruct("the registrar %.*q needs an id of 3 to 16 letters, digits, hyphens or underscores: "+
+				"map it to one (old,new), for tables under [registrar_ids]",
+				maxQuotedChars, m.localID(old))
+			m.registrarIDs[old] = suggestedID(m.localID(old)) // only a dry run goes on, and then shows what else its objects lack
 		case m.registrarIDs[old] != "":
 		case have == nil && m.registrars[old].role == roleMention && spellings[strings.ToLower(old)] > 1:
 			m.obstruct("the registrar %s also appears in a different letter case: map it (old,new), to itself if it is a separate registrar", old)

@@ -68,6 +68,7 @@ type Summary struct {
 	Losses   map[string]int `json:"losses,omitempty"`
 	Accepted map[string]int `json:"accepted,omitempty"`
 	Due      Due            `json:"due"`
+	Messages Messages       `json:"messages"`
 
 	// transient counts the misfits that each import judges anew.
 	transient int
@@ -155,6 +156,7 @@ func (s *Summary) decisionsText(report string) string {
 	if s.Following != nil && s.Due.Expired+s.Due.Renewed > 0 {
 		b.WriteString("While the old registry keeps such names as they are, later runs also report the loss policy for them.\n")
 	}
+	b.WriteString(s.Messages.text())
 	if len(s.Losses) > 0 {
 		fmt.Fprintf(&b, "\nLosses by name: %s. Correct the files, or accept those that you can live with: --accept %s\n",
 			countsText(s.Losses), strings.Join(slices.Sorted(maps.Keys(s.Losses)), ","))

@@ -76,12 +76,26 @@ func (s *Tables) guessColumns(t *sample, mapping *tableMap) {
 	s.guessBy(t, func(sign clue, c *column) bool {
 		return regexp.MustCompile(sign.heading).MatchString(normalizeWord(c.heading))
 	})
+	s.guessBy(t, func(sign clue, c *column) bool {
+		return contactField(t.kind, sign.field) == "name" && c.isContactPerson()
+	})
 	s.guessBy(t, func(sign clue, c *column) bool { return sign.values != "" && c.mostMatch(sign.values) })
+	organisations := t.columnsFor(func(field string) bool { return contactField(t.kind, field) == "organization" })
 	for _, c := range t.columns {
-		if c.guess != "" {
+		switch {
+		case c.guess == "":
+		case c.isContactPerson() && len(t.guessedAs(c.guess)) == 1:
+			c.isDoubtful = len(organisations) == 0 || contactField(t.kind, c.guess) != "name"
+		default:
 			c.isDoubtful = isDoubtful(t.kind, c.guess, t.guessedAs(c.guess))
 		}
 	}
+}
+
+// isContactPerson reports whether a column may have the contact's name, if no other has it. Beside
+// an organisation it does; alone it may be somebody who acts for the holder.
+func (c *column) isContactPerson() bool {
+	return slices.Contains([]string{"contactperson", "person"}, normalizeWord(c.heading))
 }
 
 // guessBy gives each column that has values and no field that of the first clue that fits.

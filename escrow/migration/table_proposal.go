@@ -60,7 +60,7 @@ func (s *Tables) writeProposal(m *importer, mapping *tableMap, path string) erro
 	if err == nil {
 		return nil
 	}
-	p := &proposal{country: s.Country, now: m.Now, hasZones: len(s.Zones) > 0}
+	p := &proposal{country: s.Country, now: m.Now, registrars: m.Registrars, hasZones: len(s.Zones) > 0}
 	for _, kind := range s.kinds() {
 		t, err := s.readSample(m, kind, mapping.encoding)
 		if err != nil {
@@ -78,6 +78,7 @@ func (s *Tables) writeProposal(m *importer, mapping *tableMap, path string) erro
 	p.writeDefaults()
 	p.writeStatuses()
 	p.writeCountries()
+	p.writeRegistrars()
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
@@ -89,12 +90,15 @@ func (s *Tables) writeProposal(m *importer, mapping *tableMap, path string) erro
 // proposal is a map while it is written.
 type proposal struct {
 	tables []*sample
-	// country and now are the registry's.
-	country string
-	now     time.Time
+	// country, now and registrars are the registry's.
+	country    string
+	registrars map[registry.RegistrarID]*registry.Registrar
+	now        time.Time
 	// hasZones is set if zone files give the delegations.
 	hasZones bool
-	text     strings.Builder
+	// hasOpenColumns is set once a column is left for a person to decide on.
+	hasOpenColumns bool
+	text           strings.Builder
 }
 
 func (p *proposal) line(format string, args ...any) { fmt.Fprintf(&p.text, format+"\n", args...) }
@@ -148,6 +152,7 @@ func (p *proposal) writeColumns(t *sample) {
 		p.line("# The zone files give the name servers and DS records, so columns with those must be left out.")
 	}
 	if len(open) > 0 {
+		p.hasOpenColumns = true
 		p.line("# Give each of these columns a field, or remove the # to leave out those that have none:")
 		p.line("# %s = %s", ignoreKey, quotedList(open))
 	}

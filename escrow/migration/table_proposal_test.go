@@ -96,3 +96,34 @@ func TestAProposalTakesNoNameServerForTheName(t *testing.T) {
 	text := contentOf(proposed.Map)
 	want(t, "true false", strings.Contains(text, `# name = "Web address"`), strings.Contains(text, `name = "Primary DNS"`))
 }
+
+func TestAProposalHasTheRegistrarsAndCountries(t *testing.T) {
+	w := worldOfAcme(t, false)
+	source, text := w.propose("Domain,Expires,Registrar,NS1,Owner,E-mail,City,Country\n" +
+		"one.example,2029-06-01,SÖHNE & TÖCHTER,ns.a.test,Ada,ada@mail.test,Leeds,UK\n" +
+		"two.example,2029-06-01,Bravo Hôsting BV,ns.b.test,Bo,bo@mail.test,Oslo,no\n" +
+		"own.example,2029-06-01,acme,ns.b.test,Cy,cy@mail.test,Oslo,NO\n")
+	wantAll(t, text, "\n\"SÖHNE & TÖCHTER\" = \"acme\"", "\n# \"Bravo Hôsting BV\" = \"bravo-hosting-bv\"", "[values.country_code]\n\"UK\" = \"GB\"\n\n")
+	want(t, "false", strings.Contains(text, `"acme" =`))
+	s := w.take(source, migration.Options{DryRun: true}, "for tables under [registrar_ids]")
+	want(t, "1 3", s.Misfits, s.Domains.Created)
+	_, _, err := w.try(source, migration.Options{})
+	wantAll(t, fmt.Sprint(err), "nothing was imported")
+
+	writeFile(t, source.Map, strings.Replace(text, `# "Bravo`, `"Bravo`, 1))
+	w.take(source, migration.Options{})
+	want(t, "acme bravo-hosting-bv", w.domain("one.example").Sponsor, w.domain("two.example").Sponsor)
+}
+
+func TestAProposalSettlesNoStandInWhileAColumnIsOpen(t *testing.T) {
+	w := worldOfAcme(t, false)
+	for headings, lines := range map[string][]string{
+		"Organisation,Contact person": {"\nregistrant_name = \"Contact person\"", "\ncity = \"unknown\""},
+		"Fax,Contact person":          {"\n# registrant_name = \"Contact person\"", "\n# name = \"unknown\""},
+		"Holder,Contact person":       {"\nregistrant_name = \"Holder\"", `# ignore = ["Contact person"]`},
+		"Organisation,Osoba":          {"\n# name = \"unknown\"", "\n# city = \"unknown\"", "\n# country_code = \"NO\""},
+	} {
+		_, text := w.propose("Domain,Expires," + headings + "\none.example,2029-06-01,Farm Ltd,Jo\ntwo.example,2029-06-01,,Al\n")
+		wantAll(t, text, lines...)
+	}
+}

@@ -29,21 +29,17 @@ func contactField(kind registry.ObjectKind, field string) string {
 // gap says how many rows of a table lack a value that each needs.
 type gap struct {
 	missing, rows int
-	// isDoubtful is set if they lack it only while a doubtful column is left out.
-	isDoubtful bool
 }
 
 // gapIn returns the rows that even the fullest of the columns leaves without a value.
 func (s *sample) gapIn(columns []*column) gap {
 	certain := 0
-	possible := 0
 	for _, c := range columns {
-		possible = max(possible, c.filled)
 		if !c.isDoubtful {
 			certain = max(certain, c.filled)
 		}
 	}
-	return gap{missing: s.rows - certain, rows: s.rows, isDoubtful: possible == s.rows}
+	return gap{missing: s.rows - certain, rows: s.rows}
 }
 
 // contactGap returns the gap among contacts or holders that any of the fields would fill.
@@ -67,7 +63,7 @@ func (p *proposal) expiryGap() gap {
 }
 
 // writeDefaults proposes stand-ins for what rows lack. Those that only a person can choose are
-// commented out.
+// commented out, and so are all while a column is undecided, since that may have the values.
 func (p *proposal) writeDefaults() {
 	var lines []string
 	add := func(field, value string, isSettled bool, lack gap) {
@@ -75,10 +71,10 @@ func (p *proposal) writeDefaults() {
 			return
 		}
 		line := fmt.Sprintf("%s = %q    # %d of %d rows have none", field, value, lack.missing, lack.rows)
-		if lack.isDoubtful {
+		if p.hasOpenColumns {
 			line += ", unless a column above has it"
 		}
-		if !isSettled || lack.isDoubtful {
+		if !isSettled || p.hasOpenColumns {
 			line = "# " + line
 		}
 		lines = append(lines, line)
@@ -142,7 +138,7 @@ func (p *proposal) writeCountries() {
 	names := p.valuesFor(func(field string) bool {
 		return strings.HasPrefix(strings.TrimPrefix(field, holderPrefix), "country_code")
 	})
-	names = slices.DeleteFunc(names, func(name string) bool { return len(name) <= 2 })
+	names = slices.DeleteFunc(names, func(name string) bool { return len(name) == 2 && escrow.IsCountry(strings.ToUpper(name)) })
 	if len(names) == 0 {
 		return
 	}
@@ -160,7 +156,7 @@ func (p *proposal) writeCountries() {
 
 // countryCodes returns those of ISO 3166-1 by the folded English names of the countries.
 func countryCodes() map[string]string {
-	codes := map[string]string{}
+	codes := map[string]string{"uk": "GB"}
 	for first := 'A'; first <= 'Z'; first++ {
 		for second := 'A'; second <= 'Z'; second++ {
 			code := string([]rune{first, second})

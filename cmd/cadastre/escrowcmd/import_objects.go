@@ -30,8 +30,9 @@ begins at the import, and is listed with all that will be charged.
 
 // importHelp is the help text that applies to every import.
 const importHelp = `The TLD must be here, with its policy. What the rules would refuse of a new object, such as a reserved
-name, is taken over and listed. No message is sent. Nothing is deleted, unless the TLD follows the other
-registry: it then becomes equal to the files (see "cadastre import follow").
+name, is taken over and listed. Nothing is deleted, unless the TLD follows the other registry: it then
+becomes equal to the files (see "cadastre import follow"). In a live TLD, names that expire soon get their
+payment requests and notices afterwards; a dry run counts them.
 
 All files are read before anything changes; sorting takes about twice their size in the directory of the
 report, and a workbook up to twenty times its size. Started again, an import continues where it stopped.
@@ -106,7 +107,7 @@ func (o *objectImport) options(ctx context.Context) (*migration.Options, error) 
 		}
 	}
 	for _, r := range registrars.GetRegistrars() {
-		registrar := &registry.Registrar{IANAID: r.GetIanaId()}
+		registrar := &registry.Registrar{Name: r.GetName(), IANAID: r.GetIanaId(), House: r.GetHouse()}
 		for _, tld := range r.GetTlds() {
 			registrar.TLDs = append(registrar.TLDs, registry.DomainName(tld))
 		}

@@ -1,0 +1,61 @@
+package migration
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"cadastre/registry"
+)
+
+// writeRegistrars lists the registrars that the tables call by anything but an id of this registry.
+// A line is settled only if exactly one registrar here has that name.
+func (p *proposal) writeRegistrars() {
+	names := p.valuesFor(func(field string) bool { return field == "sponsor" })
+	hasTable := slices.ContainsFunc(p.tables, func(t *sample) bool { return t.kind == registry.KindRegistrar })
+	names = slices.DeleteFunc(names, func(name string) bool {
+		id, err := registry.ParseRegistrarID(name)
+		return p.registrars[id] != nil || (err == nil && hasTable)
+	})
+	if len(names) == 0 {
+		return
+	}
+	p.line("\n[registrar_ids]")
+	p.line("# Give each its id here (cadastre registrar list), and remove any #. A new id makes a registrar, disabled.")
+	for _, name := range names[:min(len(names), maxProposedWords)] {
+		ids := p.registrarsCalled(name)
+		if len(ids) == 1 {
+			p.line("%s = %q", quoted(name), ids[0])
+		} else {
+			p.line("# %s = %q", quoted(name), suggestedID(name))
+		}
+	}
+}
+
+func (p *proposal) registrarsCalled(name string) []registry.RegistrarID {
+	return slices.DeleteFunc(slices.Collect(maps.Keys(p.registrars)), func(id registry.RegistrarID) bool {
+		return foldSpelling(p.registrars[id].Name) != foldSpelling(name)
+	})
+}
+
+// suggestedID returns a valid id for a registrar, which resembles its name if that has Latin letters.
+func suggestedID(name string) string {
+	_, err := registry.ParseRegistrarID(name)
+	if err == nil {
+		return name
+	}
+	plain := strings.Map(func(c rune) rune {
+		if c == ' ' || c == '-' || ('a' <= c && c <= 'z') || ('0' <= c && c <= '9') {
+			return c
+		}
+		return -1
+	}, norm.NFD.String(strings.ToLower(name)))
+	id := strings.Join(strings.Fields(plain), "-")
+	id = strings.Trim(id[:min(len(id), registry.MaxClientIDChars)], "-")
+	if len(id) < registry.MinClientIDChars {
+		return hashedID(name)
+	}
+	return id
+}
