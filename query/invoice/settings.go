@@ -292,7 +292,7 @@ func (p *BillingParty) Texts() []Text {
 		{"region", "Region", "state or province", &p.Region},
 		{"country", "Country", "two capital letters, such as NL", &p.Country},
 		{"tax-number", "Tax number", "VAT number with its country prefix, or another tax number", &p.TaxNumber},
-		{"registration-number", "Registration number", "number in the register of companies, which may have its scheme, as in 0106:12345678", &p.RegistrationNumber},
+		{"registration-number", "Registration number", "number in the register of companies, with its scheme if any: 0106:12345678", &p.RegistrationNumber},
 		{"email", "E-mail", "e-mail address for invoices", &p.Email},
 		{"electronic-address", "Electronic address", "address in a network for e-invoices, such as 0208:0123456749", &p.ElectronicAddress},
 	}

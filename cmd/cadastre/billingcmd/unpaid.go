@@ -43,7 +43,8 @@ It is taken from the customer's credit, if there is any.`,
 			waived := money.Of(command.GetBillingWaive().GetAmountMinor()).Format(r.Currency)
 			text := fmt.Sprintf("Waived %s %s. The request %s is now paid.", waived, r.Currency, r.Reference)
 			if waived != r.Due {
-				text = fmt.Sprintf("Waived the restore fee of %s %s. The name returns once a payment or any credit covers the rest of %s.", waived, r.Currency, r.Reference)
+				text = fmt.Sprintf("Waived the restore fee of %s %s. The name returns once a payment or any credit covers the rest of %s.",
+					waived, r.Currency, r.Reference)
 			}
 			return a.PrintResult(map[string]any{"reference": r.Reference, "waived": waived, "currency": r.Currency}, text)
 		})

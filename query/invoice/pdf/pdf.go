@@ -209,7 +209,8 @@ func (s *sheet) numbersOf(d *invoice.InvoiceDocument, p *invoice.BillingParty) [
 func (s *sheet) head() {
 	d, i := s.d, &s.d.Invoice
 	seller := s.block(right-halfWidth, top, halfWidth, strong(), true, d.Seller.Name)
-	seller = s.block(right-halfWidth, seller, halfWidth, faint(), true, slices.Concat(addressOf(&d.Seller), []string{d.Seller.Email}, s.numbersOf(d, &d.Seller))...)
+	seller = s.block(right-halfWidth, seller, halfWidth, faint(), true,
+		slices.Concat(addressOf(&d.Seller), []string{d.Seller.Email}, s.numbersOf(d, &d.Seller))...)
 	buyer := s.block(left, max(addressTop, s.y+6), halfWidth, style{size: 10, isBold: true}, false, d.Buyer.Party.Name)
 	buyer = s.block(left, buyer, halfWidth, style{size: 10}, false, addressOf(&d.Buyer.Party)...)
 	s.y = max(seller, s.block(left, buyer+2, halfWidth, faint(), false, s.numbersOf(d, &d.Buyer.Party)...), 82) + 8
