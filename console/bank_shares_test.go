@@ -71,7 +71,7 @@ func TestStorySurplusWaitsForAChoice(t *testing.T) {
 	wantMatch(t, listed, references["bread"]+`=12.90 +keeps that amount as credit`)
 
 	await.True(t, time.Minute, "the customer is asked", func() bool {
-		files, _ := filepath.Glob(filepath.Join(s.Dir, "mail", "[^.]*.eml"))
+		files, _ := filepath.Glob(filepath.Join(s.Dir(), "mail", "[^.]*.eml"))
 		return slices.ContainsFunc(files, func(file string) bool {
 			content, _ := os.ReadFile(file)
 			return strings.Contains(string(content), "12.90") && strings.Contains(string(content), "Please tell us which")
