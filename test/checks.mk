@@ -294,8 +294,9 @@ promises: test-program ## Hold three nodes to the ten promises for three years, 
 	  $(call go-test,-run '^TestStoryPromises' -parallel 3 ./test/promises -seeds $(PROMISES_SEEDS) -months $(PROMISES_MONTHS) -seed $$seed)
 
 .PHONY: customers
-customers: test-program ## Direct customers, a bank and a bookkeeper use a node for three years, for each of five new SEEDS.
-	@for seed in $(SEEDS); do echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/customers -months 36 -seed $$seed) || exit; done
+# The seeds share one run, because the limit on the driver's excuses is a share of all their wishes.
+customers: test-program ## Direct customers, a bank and a bookkeeper use a node for three years, for five seeds from the first of the SEEDS on.
+	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/customers -months 36 -seeds 5 -seed $$seed)
 
 .PHONY: imports
 imports: test-program ## Move a changing registry in by each of the fifteen ways, from the first of the SEEDS on.
