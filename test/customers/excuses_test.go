@@ -42,15 +42,21 @@ func (s *story) excuse(why excuse, p *person, w *wish, i item) {
 type tally struct {
 	mu      sync.Mutex
 	excuses map[excuse]int
+	events  map[string]int
 	// wishes counts each name of a wish once. payments are those of customers, and surpluses those whose surplus waited.
 	wishes, payments, surpluses int
 }
+
+func newTally() *tally { return &tally{excuses: map[excuse]int{}, events: map[string]int{}} }
 
 func (t *tally) add(s *story) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for why, count := range s.excuses {
 		t.excuses[why] += count
+	}
+	for event, count := range s.counts {
+		t.events[event] += count
 	}
 	t.wishes += s.counts["wishes"]
 	t.payments += s.counts["payment"] + s.counts["card"]
@@ -71,7 +77,7 @@ func (t *tally) verdict() error {
 
 func TestTooManyExcusesFailARun(t *testing.T) {
 	for wishes, passes := range map[int]bool{199: false, 200: true} {
-		run := &tally{excuses: map[excuse]int{}}
+		run := newTally()
 		run.add(&story{excuses: map[excuse]int{orderEnded: 1}, counts: map[string]int{"wishes": 100}})
 		run.add(&story{excuses: map[excuse]int{orderLapsed: 1}, counts: map[string]int{"wishes": wishes - 100}})
 		if err := run.verdict(); (err == nil) != passes {

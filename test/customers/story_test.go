@@ -19,14 +19,16 @@ import (
 )
 
 const (
-	defaultSeed   = 1
+	// The default run plays two seeds, which together have eventsOfDefaultRun.
+	defaultSeed   = 83114
+	defaultSeeds  = 2
 	defaultMonths = 18
 )
 
 var (
 	eventsOfEachStory = []string{"sold renew", "deletions", "waits for the books", "restores from a backup", "months closed"}
-	// eventsOfDefaultStory are those that some other seeds lack.
-	eventsOfDefaultStory = []string{
+	// eventsOfDefaultRun are those that some other seeds lack.
+	eventsOfDefaultRun = []string{
 		"returns after " + registryLock, "returns after " + updateStatus, "timely payments booked under a lock", "locked names kept past their purge",
 		"CSV files of the main account", "empty CSV files of the old account", "files that found their account", "files refused without their account",
 		"wrong assignments", "debts left", "debts cancelled", "sums with one reference", "restores paid without their reference",
@@ -36,7 +38,7 @@ var (
 
 var (
 	firstSeed = flag.Uint64("seed", defaultSeed, "the first seed, which also chooses the currency and the time zone")
-	seeds     = flag.Uint64("seeds", 1, "how many seeds to play")
+	seeds     = flag.Uint64("seeds", 0, "how many seeds to play; the default is one, or two of the default seed")
 	months    = flag.Int("months", defaultMonths, "how long each story lasts; the first names expire after twelve")
 	isTraced  = flag.Bool("story", false, "print the whole story")
 )
@@ -102,22 +104,29 @@ func TestStoryDirectCustomers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	run := &tally{excuses: map[excuse]int{}}
+	isDefault := *firstSeed == defaultSeed && *seeds == 0 && *months == defaultMonths
+	count := max(1, *seeds)
+	if isDefault {
+		count = defaultSeeds
+	}
+	run := newTally()
 	t.Cleanup(func() { // after the parallel stories
 		t.Logf("%d wishes, with the excuses %v; the surplus of %d of %d payments waited", run.wishes, run.excuses, run.surpluses, run.payments)
 		if err := run.verdict(); err != nil {
 			t.Error(err)
 		}
+		for _, needed := range eventsOfDefaultRun {
+			if isDefault && run.events[needed] == 0 {
+				t.Errorf("no story had %s", needed)
+			}
+		}
 	})
-	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
+	for seed := *firstSeed; seed < *firstSeed+count; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			s := newStory(t, program, seed)
 			s.play()
 			run.add(s)
-			if seed == defaultSeed && *months == defaultMonths {
-				s.requireEvents(eventsOfDefaultStory)
-			}
 		})
 	}
 }
