@@ -36,7 +36,7 @@ func TestStoryBankByAPI(t *testing.T) {
 	staff.call("GET /v1/bank-payments?all=true", "").is(200, `{"items": [{"state": "booked"}, {"registrar": "registrar-b", "payer": null}, {"state": "dismissed", "text": null}]}`)
 	quiet := `{"file": "` + base64.StdEncoding.EncodeToString([]byte("date,amount,text\n")) + `", "currency": "EUR", "opening": "97", "closing": "97"`
 	staff.call("POST /v1/bank-statements", quiet+`}`).is(200, `{"status": "done"}`)
-	staff.call("POST /v1/bank-statements/dry-run", quiet+`}`).is(200, `{"new_days": 0}`)
+	staff.call("POST /v1/bank-statements/dry-run", quiet+`}`).is(200, `{"new_days": null}`)
 	staff.call("POST /v1/bank-statements/dry-run", quiet+`, "closing_day": "2027-03-04"}`).is(200, `{"new_days": 1}`)
 }
 
