@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"time"
 
-	"cadastre/fsm/core"
 	"cadastre/fsm/billing"
+	"cadastre/fsm/core"
 	"cadastre/fsm/house"
 	"cadastre/query/invoice"
 	"cadastre/registry"
