@@ -157,7 +157,8 @@ func (b *books) paidNames(e *event) {
 		b.require(e, !isTimely || fee.IsZero(), paidNames, "%s was paid in time, and its holder is asked for a fee", d.Name)
 
 		arrived, left := e.moneySince(offer.request)
-		isPaid := !offer.free.Less(price) && !arrived.Minus(left).Less(price)
+		isFeeUnasked := fee.IsPositive() && !b.askedRestores[offer.request.Reference] && e.paysFeesOnlyIfAsked()
+		isPaid := !offer.free.Less(price) && !arrived.Minus(left).Less(price) && !isFeeUnasked
 		if isPaid && (e.is.isTimeStopped(d.TLD) || !e.is.mayHold(d.Sponsor, d.TLD)) {
 			r.retryBy = e.tx.Now().Add(10 * time.Minute)
 		}
@@ -180,12 +181,17 @@ func (r *registration) dearestRenewal(d *registry.Domain, price money.Amount) mo
 	return price
 }
 
-// restoreSold requires new money for the fee of a restore that nobody has asked for.
+func (e *event) paysFeesOnlyIfAsked() bool {
+	return e.tx.FeatureLevel() >= registry.LevelFeeOnlyIfAsked
+}
+
+// restoreSold requires that no fee is paid for a restore that nobody has asked for. At level 10, new money may pay it.
 func (b *books) restoreSold(e *event, row *store.LedgerRow) {
 	p, found := e.tx.PaymentRequest(row.Request)
 	if !found || row.Kind != store.LedgerRestore || !e.keepsNames() || b.askedRestores[p.Reference] {
 		return
 	}
+	b.require(e, !e.paysFeesOnlyIfAsked() || row.Amount.IsZero(), paidNames, "credit has paid the fee for %s unasked", row.Object)
 	arrived, _ := e.moneySince(p)
 	b.require(e, !arrived.Less(row.Amount), paidNames, "older credit has paid the fee for %s unasked", row.Object)
 }
