@@ -61,11 +61,13 @@ func offer(ctx *core.Context, d *registry.Domain, items []registry.PaymentItem) 
 	noteAsked(ctx, p, StandingOf(ctx.Read(), p).Due)
 	ctx.Tx().PutPaymentRequest(p)
 	isRestore := items[0].Operation == registry.OperationRestore
-	if isRestore && ctx.Tx().MoneyOf(p).Credit.IsPositive() && ctx.Has(registry.LevelPaidIsBought) {
-		if p.AskedMinor == 0 { // the restore has no fee
-			checkSoon(ctx, p)
-		} else { // the credit may be timely
+	credit := ctx.Tx().MoneyOf(p).Credit
+	if isRestore && credit.IsPositive() && ctx.Has(registry.LevelPaidIsBought) {
+		withoutFee := money.Of(items[0].GrossMinor).Minus(money.Of(items[0].FeeMinor))
+		if credit.Less(withoutFee) { // it may still cover a lower price that was asked in time
 			checkWithOthers(ctx, p)
+		} else {
+			checkSoon(ctx, p)
 		}
 	}
 	tellToPay(ctx, p, today(ctx, "reminder"))
