@@ -129,7 +129,8 @@ func (b *books) noteArrival(e *event, r *registration, t *touch) {
 func (b *books) noteFailure(e *event, r *registration, t *touch) {
 	d := t.next
 	at := d.Transfer.ActAt
-	b.require(e, !d.ExpiryGraceEndsAt.Before(t.old.ExpiryGraceEndsAt), weeks, "a failed transfer has shortened the time to renew %s", d.Name)
+	isRenewed := d.ExpiresAt.After(t.old.ExpiresAt) // a case can end the transfer and renew the name in one command
+	b.require(e, isRenewed || !d.ExpiryGraceEndsAt.Before(t.old.ExpiryGraceEndsAt), weeks, "a failed transfer has shortened the time to renew %s", d.Name)
 	b.require(e, !isExpired(d) || !d.ExpiresAt.After(e.is.now), weeks, "a failed transfer has ended the term of %s", d.Name)
 	isLate := !e.lastDayOfPolicy(d).After(at)
 	hasMoved := d.ExpiryGraceEndsAt.Equal(at.Add(week)) && !d.ExpiryGraceEndsAt.Equal(t.old.ExpiryGraceEndsAt)
