@@ -228,6 +228,10 @@ func (w *answers) write(a *cli.App, path string) error {
 	if w.nameServers != none {
 		next += " Your name servers must copy the zone from the nodes: see docs/operators/dns.md."
 	}
+	if domain, err := registry.ParseTypedName(w.domain); err == nil && (domain == f.TLD.Name || domain.IsBelow(f.TLD.Name)) {
+		next += fmt.Sprintf("\nThe host names epp, console, my and rdap under %s lie in your own TLD, and the file gives them no addresses: "+
+			`see docs/operators/dns.md, "Publish the registry's own names".`, domain)
+	}
 	file := shellword.Quote(path)
 	return a.PrintResult(map[string]string{"file": path},
 		fmt.Sprintf("%s\n\n  cadastre dev --dir trial -f %s   # try it on this machine\n  cadastre setup -f %[2]s             # set it up", next, file))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -77,6 +78,20 @@ func TestInitAsksAgainAtOnce(t *testing.T) {
 	const same = " false 2000000 true ns.provider.test"
 	if want := []string{"xx" + same, "co.xx" + same, "org.xx" + same}; !slices.Equal(got, want) {
 		t.Errorf("the zones are %q, want %q", got, want)
+	}
+}
+
+func TestInitSaysThatHostNamesInTheTLDNeedAddresses(t *testing.T) {
+	for domain, isInTLD := range map[string]bool{"nic.example": true, "NIC.co.example": true, "nic.test": false, "nic.counterexample": false} {
+		w := standIns()
+		w.domain = domain
+		var out strings.Builder
+		if err := w.write(&cli.App{Stdout: &out, Stderr: &out}, filepath.Join(t.TempDir(), "registry.toml")); err != nil {
+			t.Fatal(err, out.String())
+		}
+		if strings.Contains(out.String(), "gives them no addresses") != isInTLD {
+			t.Errorf("%s: %s", domain, out.String())
+		}
 	}
 }
 
