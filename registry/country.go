@@ -22,3 +22,6 @@ const Kosovo = "XK"
 
 // IsContactCountry reports whether the address or identity number of a contact can have the code.
 func IsContactCountry(code string) bool { return code == Kosovo || IsAssignedCountry(code) }
+
+// ContactCountries returns all codes for which IsContactCountry holds.
+func ContactCountries() []string { return append(strings.Split(countryCodes, " "), Kosovo) }

@@ -72,3 +72,17 @@ func TestApplicationFromKosovoWithAPastedNumber(t *testing.T) {
 		}
 	})
 }
+
+func TestApplicationWithTheNameOfACountry(t *testing.T) {
+	w := newWorld(t)
+	c := w.client()
+	c.post("/apply", person("name", "new.example", "years", "1", "country", "montenegro", "email", "ana@mail.test")...).is(http.StatusOK)
+	c.post(w.link("ana@mail.test", "/confirm")).is(http.StatusOK, "We have your application")
+	must(t, w.decide(w.requests(registry.RequestWaiting)[0].ID, "APPROVE"))
+	registrant := w.domain("new.example").Registrant
+	w.View(func(tx *store.ReadTx) {
+		if holder, _ := tx.Contact(registrant); holder.Postal[0].CountryCode != "ME" {
+			t.Errorf("the holder is %+v", holder)
+		}
+	})
+}

@@ -98,7 +98,7 @@ func (v *visit) checkEntries(fields []field) error {
 			// parser drops them
 		case utf8.RuneCountInString(value) > longest || strings.ContainsFunc(value, registry.IsDeceptive):
 			return v.invalid(f.Name, "error.text", "label", f.Label)
-		case strings.HasSuffix(f.Name, "country") && !registry.IsContactCountry(strings.ToUpper(value)):
+		case strings.HasSuffix(f.Name, "country") && !registry.IsContactCountry(v.locale().CountryCode(value)):
 			return v.invalid(f.Name, "error.country")
 		}
 	}
@@ -121,7 +121,7 @@ func (v *visit) parsePerson(fields []field) (postal eppxml.PostalInfo, voice str
 	}
 	street := slices.DeleteFunc([]string{v.value("street"), v.value("street2"), v.value("street3")}, func(line string) bool { return line == "" })
 	return orders.WithPostalType(eppxml.PostalInfo{Name: v.value("person"), Org: v.value("org"), Addr: eppxml.PostalAddr{
-		Street: street, City: v.value("city"), SP: v.value("state"), PC: v.value("postal_code"), CC: strings.ToUpper(v.value("country")),
+		Street: street, City: v.value("city"), SP: v.value("state"), PC: v.value("postal_code"), CC: v.locale().CountryCode(v.value("country")),
 	}}), voice, nil
 }
 
@@ -136,7 +136,7 @@ func (v *visit) parseHolder(tld *registry.TLD) (*fsmpb.PortalHolder, error) {
 		City: p.Addr.City, StateProvince: p.Addr.SP, PostalCode: p.Addr.PC, CountryCode: p.Addr.CC,
 	}}
 	if tld.Policy.RequireRegistrantID {
-		h.Identity = registry.IdentityNumber{Type: v.value("id_type"), Country: strings.ToUpper(v.value("id_country")), Number: v.value("id_number")}
+		h.Identity = registry.IdentityNumber{Type: v.value("id_type"), Country: v.locale().CountryCode(v.value("id_country")), Number: v.value("id_number")}
 	}
 	holder := house.HolderToProto(h)
 	holder.TermsVersion = tld.Policy.PortalTermsVersion

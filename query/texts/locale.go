@@ -101,22 +101,47 @@ func (l Locale) Number(decimal string) string {
 }
 
 // Country returns the name of a country: the operator's, else that of the Unicode CLDR, else its code.
-func (l Locale) Country(code string) string {
+func (l Locale) Country(code string) string { return l.countryIn(l.countryNames(), code) }
+
+// CountryCode is the reverse of Country, and ignores case. It takes English names too. A text that
+// is a code, or is not the name of exactly one country, is returned in capitals.
+func (l Locale) CountryCode(text string) string {
+	capitals := strings.ToUpper(text)
+	if registry.IsContactCountry(capitals) {
+		return capitals
+	}
+	names := l.countryNames()
+	english := display.English.Regions()
+	var found []string
+	for _, code := range registry.ContactCountries() {
+		if strings.EqualFold(l.countryIn(names, code), text) || strings.EqualFold(Locale{}.countryIn(english, code), text) {
+			found = append(found, code)
+		}
+	}
+	if len(found) != 1 {
+		return capitals
+	}
+	return found[0]
+}
+
+// countryNames returns those of the Unicode CLDR, or nil if it has none in the language.
+func (l Locale) countryNames() display.Namer {
+	base, _ := language.Macro.Make(l.Language).Base()
+	if !slices.Contains(display.Supported.BaseLanguages(), base) { // the library would take another language, often English
+		return nil
+	}
+	return display.Regions(language.Make(l.Language))
+}
+
+func (l Locale) countryIn(names display.Namer, code string) string {
 	if own := l.find(countryTable + "." + code); own != "" {
 		return own
 	}
 	region, err := language.ParseRegion(code)
-	if err != nil || !registry.IsContactCountry(code) {
+	if err != nil || names == nil || !registry.IsContactCountry(code) {
 		return code
 	}
-	base, _ := language.Macro.Make(l.Language).Base()
-	if !slices.Contains(display.Supported.BaseLanguages(), base) { // the library would take another language, often English
-		return code
-	}
-	if names := display.Regions(language.Make(l.Language)); names != nil {
-		return cmp.Or(names.Name(region), code)
-	}
-	return code
+	return cmp.Or(names.Name(region), code)
 }
 
 // IsEnglish reports whether the language is English, of any country.

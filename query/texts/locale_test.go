@@ -17,6 +17,18 @@ func TestBuiltInLanguagesAreComplete(t *testing.T) {
 	}
 }
 
+func TestCountryCode(t *testing.T) {
+	own := Catalogue{"de": {"country.NL": "Holland", "country.CD": "Kongo", "country.CG": "Kongo"}}
+	for typed, want := range map[string]string{
+		"me": "ME", "Montenegro": "ME", "österreich": "AT", "AUSTRIA": "AT", "Kosovo": "XK", "Holland": "NL", "Niger": "NE", "Nigeria": "NG",
+		"Kongo": "KONGO", "Autriche": "AUTRICHE", "Europe": "EUROPE", "xx": "XX", "": "",
+	} {
+		if got := (Locale{Catalogue: own, Language: "de"}).CountryCode(typed); got != want {
+			t.Errorf("%q is read as %q, want %q", typed, got, want)
+		}
+	}
+}
+
 func TestLocale(t *testing.T) {
 	c, err := Load("")
 	if err == nil {

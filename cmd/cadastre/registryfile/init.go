@@ -13,6 +13,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/tldcmd"
 	"cadastre/internal/shellword"
+	"cadastre/query/texts"
 	"cadastre/registry"
 	"cadastre/registry/policy/document"
 )
@@ -49,14 +50,15 @@ const (
 func (w *answers) questions() []question {
 	settled := func(value func(country) string, otherwise string) func() (string, bool) {
 		return func() (string, bool) {
-			proposal := cmp.Or(value(proposalFor(strings.ToUpper(w.country))), otherwise)
+			proposal := cmp.Or(value(proposalFor(w.countryCode())), otherwise)
 			return proposal, proposal != ""
 		}
 	}
 	suggest := func(value string) func() (string, bool) { return func() (string, bool) { return value, false } }
 	return []question{
 		{"tld", "name of the TLD", &w.tld, suggest("")},
-		{"country", "country of the registry, in two letters", &w.country, func() (string, bool) { return w.countryOfTLD(), w.countryOfTLD() != "" }},
+		{"country", "country of the registry, in two letters or by its English name", &w.country,
+			func() (string, bool) { return w.countryOfTLD(), w.countryOfTLD() != "" }},
 		{"currency", "currency, such as EUR", &w.currency, settled(func(c country) string { return c.currency }, "")},
 		{"time-zone", "time zone, such as Europe/Lisbon", &w.timeZone, settled(func(c country) string { return c.timeZone }, "")},
 		{"calling-code", "calling code, such as +351", &w.callingCode, settled(func(c country) string { return c.callingCode }, none)},
@@ -100,6 +102,11 @@ func (w *answers) optionalQuestions() []question {
 }
 
 func (w *answers) allQuestions() []question { return append(w.questions(), w.optionalQuestions()...) }
+
+// countryCode returns the two letters of the registry's country.
+func (w *answers) countryCode() string {
+	return texts.Locale{Language: texts.English}.CountryCode(w.country)
+}
 
 // countryOfTLD returns the country code of the TLD, or "" if it is not a country-code TLD.
 func (w *answers) countryOfTLD() string {

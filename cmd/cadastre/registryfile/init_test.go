@@ -103,6 +103,20 @@ func TestInitNamesTheMissingFlags(t *testing.T) {
 	}
 }
 
+func TestInitTakesTheNameOfACountry(t *testing.T) {
+	w := standIns()
+	w.country = "Montenegro"
+	w.timeZone = ""
+	w.callingCode = ""
+	if err := w.complete(&cli.App{Stdin: strings.NewReader(""), Stderr: io.Discard}, true); err != nil {
+		t.Fatal(err)
+	}
+	f := mustParse(t, w.text())
+	if f.billing.Seller.Country != "ME" || f.billing.TimeZone != "Europe/Podgorica" || f.Shared.Portal.CallingCode != "+382" {
+		t.Errorf("the file is\n%s", w.text())
+	}
+}
+
 // TestEveryProposalIsValid writes and reads the file of one country for each set of letters.
 func TestEveryProposalIsValid(t *testing.T) {
 	seen := map[string]bool{}

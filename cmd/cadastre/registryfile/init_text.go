@@ -85,7 +85,7 @@ func (w *answers) writeTLD(p *page) {
 		p.set("idn_tables = %s", []string{w.letters})
 	case w.letters != none:
 		tag := "und"
-		if proposed := proposalFor(strings.ToUpper(w.country)); proposed.letters == w.letters {
+		if proposed := proposalFor(w.countryCode()); proposed.letters == w.letters {
 			tag = cmp.Or(proposed.language, tag)
 		}
 		p.line("idn_custom_tables = ['''\n" + idnTable(tag, w.letters) + "''']")
@@ -155,7 +155,7 @@ func (w *answers) writeBilling(p *page) {
 	if last := len(street) - 1; last > 0 {
 		street, postalCode = street[:last], street[last]
 	}
-	p.set("street = %s\npostal_code = %s\ncity = %s\ncountry = %s", street, postalCode, city, strings.ToUpper(w.country))
+	p.set("street = %s\npostal_code = %s\ncity = %s\ncountry = %s", street, postalCode, city, w.countryCode())
 	p.set("registration_number = %s", w.registrationNumber)
 	if w.taxNumber != "" {
 		p.set("tax_number = %s", w.taxNumber)
