@@ -11,7 +11,10 @@ import (
 	"time"
 
 	"cadastre/admin/diagnose"
+	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
+	"cadastre/registry/policy/document"
 	"cadastre/store"
 )
 
@@ -110,6 +113,22 @@ func TestLookupShowsOnlyWhatIsPublic(t *testing.T) {
 
 func TestLookupOffersEachEnding(t *testing.T) {
 	newWorld(t).client().get("/lookup?name="+url.QueryEscape("їжак")).is(http.StatusNotFound, "Look up їжак.example", "Look up їжак.other").lacks("not registered")
+}
+
+func TestLookupCallsASecondLevelAnEnding(t *testing.T) {
+	w := newWorld(t)
+	put := w.Command(`staff tld_put {"name": "co.example", "roid": "TCO"}`)
+	w.View(func(tx *store.ReadTx) {
+		tld, _ := tx.TLD("example")
+		level, _, err := document.SecondLevel(tld, "co.example", nil)
+		must(t, err)
+		put.GetTldPut().Policy = core.PolicyToProto(&level.Policy)
+	})
+	result, err := w.Registry.Propose(t.Context(), put)
+	must(t, err)
+	must(t, fsm.ResultError(result))
+	w.client().get("/lookup?name=co.example").is(http.StatusNotFound, "Names are registered directly below .co.example.").
+		lacks("not registered", "whether it is available")
 }
 
 func TestLongNameIsCalledTooLong(t *testing.T) {

@@ -104,8 +104,9 @@ func (v *visit) lookedUpName() (name registry.DomainName, isAddress bool, err er
 // notRegistered says why the name has no data, whether it is available, and what to look up instead.
 func (v *visit) notRegistered(a *lookup.Answer, name registry.DomainName) section {
 	s := section{Text: []string{v.text("lookup.absent", "name", string(name))}}
+	isEnding := slices.ContainsFunc(a.TLDs, func(t *registry.TLD) bool { return t.Name == name })
 	switch tld, above := a.TLD, a.Registrable; {
-	case tld == nil && name.Labels() == 1 && !slices.ContainsFunc(a.TLDs, func(t *registry.TLD) bool { return t.Name == name }):
+	case tld == nil && name.Labels() == 1 && !isEnding:
 		s.Text = []string{v.text("lookup.elsewhere", "endings", endingsOf(a.TLDs))}
 		for _, ending := range a.TLDs {
 			whole := name + "." + ending.Name
@@ -113,6 +114,8 @@ func (v *visit) notRegistered(a *lookup.Answer, name registry.DomainName) sectio
 		}
 	case tld == nil:
 		s.Text = append(s.Text, v.text("lookup.elsewhere", "endings", endingsOf(a.TLDs)))
+	case isEnding:
+		s.Text = []string{v.text("unavailable.below", "ending", "."+string(name))}
 	case above != name:
 		s.Links = []link{{Text: v.text("lookup.instead", "name", string(above)), URL: v.lookupURL(above)}}
 		s.Text = append(s.Text, v.text("unavailable.below", "ending", "."+string(tld.Name)))
