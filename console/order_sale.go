@@ -125,10 +125,10 @@ func (o *ordering) planRequests(items []*orderItem) *plan {
 		p.Button = "Send " + counted(len(requests), "payment request", "payment requests")
 		p.Done = "The customer is asked to pay what their credit does not cover."
 	}
-	p.Do = func() (*outcome, error) { return o.executeAll(p) }
+	p.Do = func() (*outcome, error) { return o.sendPaymentRequests(p) }
 	if o.newContact != nil {
 		p.Do = func() (*outcome, error) {
-			return o.sendWithContact(func() (*outcome, error) { return o.executeAll(p) })
+			return o.sendWithContact(func() (*outcome, error) { return o.sendPaymentRequests(p) })
 		}
 	}
 	return p

@@ -20,6 +20,7 @@ func TestStoryClerkSellsNames(t *testing.T) {
 	clerk.get("/do/domain/new?name=walk-in.example&ns=ns.walk-in.invalid").submit(showChanges, customer...).has("add that once the name is paid")
 	listed := form.submit(showChanges, customer...).has("24.20 EUR with tax").submit("Send 1 payment request").has("The customer is asked to pay", "walk-in.example")
 	reference := regexp.MustCompile(`RF\d{18}`).FindString(listed.Body)
+	listed.has("The reference is " + reference + ".")
 	clerk.get("/do").submit("Check the name", "name", "walk-in.example").has("walk-in.example is available")
 	s.run(t, "billing", "pay", reference, "--amount", "24.20")
 	s.run(t, "clock", "advance", "1m")
@@ -43,5 +44,10 @@ func TestStoryClerkSellsNames(t *testing.T) {
 	s.run(t, "house", "create", "contact", "at-work", "--name", "Jürg Müller", "--city", "Bern", "--cc", "CH", "--email", "work@mail.invalid")
 	bookkeeper.get("/billing/customer?number=1").lacks("at-work").follow("Join with another customer").
 		submit(showChanges, "from", "2", "reason", "the same person").submit("Join them").has("at-work", "INV-000002")
+
+	clerk.get("/do").submit("Check the name", "name", "first.example").submit(showChanges, customer...).submit("Send 1 payment request")
+	clerk.get("/billing/requests/new").submit(showChanges, "names", "walk-in.example").submit("Send the request").
+		has("The reference is RF", "walk-in.example").lacks("first.example")
+	clerk.get("/billing/requests").has("walk-in.example", "first.example")
 	s.run(t, "check")
 }

@@ -168,6 +168,7 @@ func (req *request) planPaymentRequest() (*plan, error) {
 		Button: "Send the request", Done: "The request is made.", NoReason: true,
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_BillingRequest{BillingRequest: c}}},
 	}
+	p.Do = func() (*outcome, error) { return req.sendPaymentRequests(p) }
 	return p, req.readVisible(func(v *visible.View) error {
 		for _, typed := range req.linesOf("names") {
 			name, err := registry.ParseTypedName(typed)
@@ -185,6 +186,20 @@ func (req *request) planPaymentRequest() (*plan, error) {
 		p.Lines = []string{commandLine(append([]string{"billing", "request", fmt.Sprint("--years=", c.GetYears())}, c.GetNames()...)...)}
 		return nil
 	})
+}
+
+// sendPaymentRequests executes a plan whose commands make payment requests. If it makes only one,
+// the outcome gives its reference and leads to it.
+func (req *request) sendPaymentRequests(p *plan) (*outcome, error) {
+	if len(p.Commands) != 1 {
+		return req.executeAll(p)
+	}
+	result, err := req.execute(p.Commands[0])
+	if err != nil {
+		return nil, err
+	}
+	reference := result.GetPaymentRequest()
+	return &outcome{Message: p.Done + " The reference is " + reference + ".", Next: withQuery(paymentRequestsPath, "reference", reference)}, nil
 }
 
 func bookingToRequest(verb, title string) func(*request) (*change, error) {
