@@ -42,4 +42,12 @@ func TestStoryChangeOfATLDNamesItsSecondLevels(t *testing.T) {
 	if org := say("tld", "show", "org.metropolis"); strings.Contains(org, ".old.test") || !strings.Contains(org, "renew_price = '6.00'") {
 		t.Errorf("the second level has:\n%s", org)
 	}
+
+	requireLines(t, "freeze", say("freeze", "on", "--tld", "metropolis", "--reason", "a break-in"),
+		".metropolis is frozen.", "does not reach .co.metropolis", "does not reach .org.metropolis")
+	for _, scope := range []string{"--tld=co.metropolis", "--all"} {
+		if out := say("freeze", "on", scope, "--reason", "a break-in"); strings.Contains(out, "does not reach") {
+			t.Errorf("%s leaves no level out, but: %s", scope, out)
+		}
+	}
 }

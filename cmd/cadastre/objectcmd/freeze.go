@@ -9,6 +9,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
 )
 
 // NewFreezeCommand returns the command "freeze".
@@ -48,7 +49,16 @@ commands still work.`,
 			}
 			command := &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_Freeze{Freeze: freeze}}
 			text := map[bool]string{true: " is frozen.", false: " goes on."}[freeze.GetOn()]
-			return flags.CommitAndPrint(a, cmd, command, map[string]any{"tld": freeze.GetTld(), "frozen": freeze.GetOn()}, what+text)
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				result, err := client.Commit(ctx, command)
+				if err != nil {
+					return err
+				}
+				if !all {
+					printLevelsLeftOut(ctx, a, client, registry.DomainName(freeze.GetTld()))
+				}
+				return a.PrintResult(map[string]any{"tld": freeze.GetTld(), "frozen": freeze.GetOn(), "raft_index": result.GetIndex()}, what+text)
+			})
 		},
 	}
 	flags.AddFlags(cmd)
@@ -56,6 +66,18 @@ commands still work.`,
 	cmd.Flags().BoolVar(&all, "all", false, "everything")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
+}
+
+// printLevelsLeftOut names the zones below a TLD, which its freeze does not reach.
+func printLevelsLeftOut(ctx context.Context, a *cli.App, client *cli.Client, tld registry.DomainName) {
+	ctx, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
+	defer cancel()
+	list, _ := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{}) // the change is made, and must not seem to have failed
+	for _, zone := range list.GetTlds() {
+		if registry.DomainName(zone.GetName()).IsBelow(tld) {
+			a.Printf("This does not reach .%s: to include it, repeat the command with --tld %[1]s.\n", zone.GetName())
+		}
+	}
 }
 
 // NewNoteCommand returns the command "note".
