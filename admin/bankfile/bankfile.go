@@ -116,6 +116,9 @@ func Read(content []byte, o Options) (*File, error) {
 			Reason: "nothing was booked: the check digits of this IBAN are wrong; compare it with the statement"}
 	}
 	if err := f.read(content, o); err != nil {
+		if isMT940(content) {
+			err = errors.New("the file is in the format MT940, which Cadastre does not read: ask the bank for the statement as camt.053 or CSV")
+		}
 		return nil, &registry.Error{Code: registry.CodeParameterSyntax, Field: "file", Reason: "nothing was booked: " + err.Error()}
 	}
 	if f.pending > 0 {
@@ -125,6 +128,11 @@ func Read(content []byte, o Options) (*File, error) {
 		f.note("Entries of 0.00 are left out: %d.", f.zeros)
 	}
 	return f, nil
+}
+
+// isMT940 reports whether a file has the lines of that format for the account and the opening balance.
+func isMT940(content []byte) bool {
+	return regexp.MustCompile(`(?ms)^:25:.*^:60[FM]:`).Match(content)
 }
 
 func (f *File) read(content []byte, o Options) error {

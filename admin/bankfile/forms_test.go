@@ -63,6 +63,22 @@ func TestFilesThatASpreadsheetHasChanged(t *testing.T) {
 	}
 }
 
+func TestMT940IsCalledByItsName(t *testing.T) {
+	const fields = ":20:STARTUMS\r\n:25:NL91ABNA0417164300\r\n:28C:1/1\r\n:60F:C270104EUR0,00\r\n:61:2701040104C5,00NTRFNONREF\r\n" +
+		":86:Miller\r\n:62F:C270104EUR5,00\r\n-"
+	for _, text := range []string{
+		fields, "{1:F01ABNANL2AXXXX0000000000}{2:I940ABNANL2AXXXXN}{4:\r\n" + fields + "}", strings.Replace(fields, "Miller", "M\xfcller", 1),
+	} {
+		if got := readOne(text, bankfile.Options{}); !strings.Contains(got, "MT940") || !strings.Contains(got, "camt.053") {
+			t.Errorf("%q: %s", text, got)
+		}
+	}
+	quoting := "date;amount;text\n2027-01-04;5;\"" + fields + "\"\n"
+	if got := readOne(quoting, bankfile.Options{Currency: "EUR", Unchecked: true}); got != "2027-01-04 500 0" {
+		t.Errorf("a table that quotes such lines: %s", got)
+	}
+}
+
 func TestCamtAsBanksWriteIt(t *testing.T) {
 	const read = "2027-01-04 500 0"
 	plain := statementOf(100, paying(monday, "B-1", 500, regA))
