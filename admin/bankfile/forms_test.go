@@ -53,6 +53,13 @@ func TestLocalAmounts(t *testing.T) {
 	}
 }
 
+func TestUnknownStatusIsRefusedWithAWayOut(t *testing.T) {
+	got := readOne("date;amount;text;status\n2027-01-04;5;x;COMPLETED\n2027-01-04;7;y;REVERTED\n", bankfile.Options{Currency: "EUR", Unchecked: true})
+	if !strings.Contains(got, "nothing was booked: line 3") || !strings.Contains(got, "remove the row if it has moved no money") {
+		t.Error(got)
+	}
+}
+
 func TestFilesThatASpreadsheetHasChanged(t *testing.T) {
 	for text, want := range map[string]string{
 		"date;amount;text;id\n2027-01-04;5;x;1,23457E+15\n": "a spreadsheet has rounded", "PK\x03\x04\x14": "save it as CSV",

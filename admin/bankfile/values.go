@@ -139,6 +139,6 @@ func parseStatus(word string) (bool, error) {
 	case "pdng", "pending", "info", "futr", "reserved", "vorgemerkt", "umsatz vorgemerkt":
 		return false, nil
 	default:
-		return false, fmt.Errorf("the status %.40q is not known: want booked or pending", word)
+		return false, fmt.Errorf("the status %.40q is not known: want booked or pending, or remove the row if it has moved no money", word)
 	}
 }
