@@ -54,7 +54,11 @@ type allowance struct {
 	busyUntil time.Time
 	// nextTurn is when the next background query may be sent.
 	nextTurn time.Time
+	// first is held by the query that is next in line. A channel serves those that wait in their order.
+	first chan struct{}
 }
+
+func newAllowance() *allowance { return &allowance{first: make(chan struct{}, 1)} }
 
 // limit is one of the limits that a query is subject to.
 type limit struct {
@@ -86,7 +90,7 @@ type limiter struct {
 	perSecond int
 
 	mu   sync.Mutex
-	node allowance
+	node *allowance
 	// notifiedTurn is when the next query that follows a notification may go.
 	notifiedTurn time.Time
 	// targets has the addresses, as prefixes of full length, and their networks.
@@ -96,19 +100,19 @@ type limiter struct {
 }
 
 func newLimiter(perSecond int) *limiter {
-	return &limiter{perSecond: perSecond, targets: map[netip.Prefix]*allowance{}, silent: map[endpoint]silence{}}
+	return &limiter{perSecond: perSecond, node: newAllowance(), targets: map[netip.Prefix]*allowance{}, silent: map[endpoint]silence{}}
 }
 
 // limitsOf returns the limits for an address, the narrowest first. The zero address stands for the
 // resolver, which is subject to the node's limit only.
 func (l *limiter) limitsOf(addr netip.Addr) []limit {
-	node := limit{&l.node, l.perSecond}
+	node := limit{l.node, l.perSecond}
 	if !addr.IsValid() {
 		return []limit{node}
 	}
 	of := func(target netip.Prefix) *allowance {
 		if l.targets[target] == nil {
-			l.targets[target] = &allowance{}
+			l.targets[target] = newAllowance()
 		}
 		return l.targets[target]
 	}
@@ -147,8 +151,18 @@ func (l *limiter) awaitNotifiedTurn(ctx context.Context) error {
 	return pause.For(ctx, wait)
 }
 
-// await returns when all limits allow a query to the address, and counts it.
+// await returns when all limits allow a query to the address, and counts it. The queries to one
+// address go in the order in which they came, so that later ones cannot use up the time of a test.
 func (l *limiter) await(ctx context.Context, addr netip.Addr) error {
+	l.mu.Lock()
+	first := l.limitsOf(addr)[0].first
+	l.mu.Unlock()
+	select {
+	case first <- struct{}{}:
+		defer func() { <-first }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 	for ctx.Err() == nil {
 		wait := l.take(addr, time.Now())
 		if wait == 0 {
