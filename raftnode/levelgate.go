@@ -2,6 +2,7 @@ package raftnode
 
 import (
 	"fmt"
+	"sync"
 	"sync/atomic"
 
 	"cadastre/fsm"
@@ -12,22 +13,19 @@ import (
 
 // levelGate keeps commands out of the log that some member's program may not know yet.
 type levelGate struct {
-	store  *store.Store
-	levels *fsm.Levels
+	store *store.Store
+	// levels are read only if the cluster is at an earlier level: each takes about 2 MB.
+	levels func() (*fsm.Levels, error)
 	// open is set once the cluster is at the level of this program; levels never go down.
 	open atomic.Bool
 }
 
-func newLevelGate(st *store.Store) (*levelGate, error) {
-	levels, err := fsm.NewLevels()
-	if err != nil {
-		return nil, err
-	}
-	return &levelGate{store: st, levels: levels}, nil
+func newLevelGate(st *store.Store) *levelGate {
+	return &levelGate{store: st, levels: sync.OnceValues(fsm.NewLevels)}
 }
 
 func (g *levelGate) check(command *fsmpb.Command) error {
-	if g.open.Load() {
+	if g.open.Load() || command.GetClusterInit() != nil { // a cluster has no level before it begins
 		return nil
 	}
 	var level uint32
@@ -42,7 +40,11 @@ func (g *levelGate) check(command *fsmpb.Command) error {
 		g.open.Store(true)
 		return nil
 	}
-	return g.levels.CheckLevel(command, level)
+	levels, err := g.levels()
+	if err != nil {
+		return err
+	}
+	return levels.CheckLevel(command, level)
 }
 
 // CheckLevel returns an error of registry.CodeFeatureLevel if the cluster is not at the

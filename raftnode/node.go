@@ -120,9 +120,7 @@ func (n *Node) openParts(background context.Context) (err error) {
 	n.log.stats, n.log.appended = n.stats, n.noteAppend
 	n.log.cache.limitTo(n.cfg.CacheBytes)
 	n.log.leads = func() bool { r := n.raft.Load(); return r != nil && r.State() == raft.Leader }
-	if n.levels, err = newLevelGate(n.cfg.Store); err != nil {
-		return err
-	}
+	n.levels = newLevelGate(n.cfg.Store)
 	at, err := readPosition(n.cfg.Store)
 	if err != nil {
 		return err
