@@ -15,8 +15,9 @@ import (
 // connect the questions of customers with the import.
 const noticeForecastDays = 7
 
-// Messages foretells what a live TLD sends about the new names. The import itself sends nothing,
-// but the names are then treated like all others.
+// Messages foretells what a live TLD sends about the new and the corrected names. The import
+// itself sends nothing, but the names are then treated like all others. A corrected name may have
+// had its messages already.
 type Messages struct {
 	// PaymentRequests go to direct customers at once. NamesToPay counts the names that have reached
 	// their first notice, and so cause them.
@@ -29,7 +30,7 @@ type Messages struct {
 	namesOf map[[2]string]int
 }
 
-// foretellMessages counts the messages about a domain that the import creates.
+// foretellMessages counts the messages about a domain that the import creates or corrects.
 func (m *importer) foretellMessages(r *record) {
 	tld := m.TLDs[registry.DomainName(r.GetKey()).Parent()]
 	days := tld.Policy.ExpiryNoticeDays
@@ -69,7 +70,7 @@ func (s *Messages) text() string {
 	if s.PaymentRequests+s.ExpiryNotices == 0 {
 		return ""
 	}
-	return fmt.Sprintf("\nAfter the import, the registry sends about the new names:\n"+
+	return fmt.Sprintf("\nAfter the import, the registry sends up to these messages about the names that are new or corrected:\n"+
 		"%9d payment requests to direct customers at once (names that are due: %d)\n"+
 		"%9d expiry notices within %d days, to registrars and, where the policy says so, to holders\n",
 		s.PaymentRequests, s.NamesToPay, s.ExpiryNotices, noticeForecastDays)

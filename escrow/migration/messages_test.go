@@ -31,6 +31,7 @@ func TestADryRunCountsTheMessagesThatFollow(t *testing.T) {
 	} {
 		rows += fmt.Sprintf("%s,name%d.example,%s,%s,%[4]s@mail.test,Oslo,NO\n", row[0], i, row[1], row[2])
 	}
+	w.take(domainRows(t, "sponsor,name,expires_at\nhouse,name2.example,2029-01-01\n"), migration.Options{}) // so that one name is corrected
 	source := domainRows(t, rows)
 	s := w.take(source, migration.Options{DryRun: true})
 	want(t, "2 3 2", s.Messages.PaymentRequests, s.Messages.NamesToPay, s.Messages.ExpiryNotices)

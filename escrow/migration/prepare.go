@@ -57,7 +57,8 @@ func (m *importer) prepareDomain(r *record) {
 		return
 	}
 	if tld == nil {
-		m.refuse(r, "it is not directly below a TLD of this registry: create "+string(registry.DomainName(r.GetKey()).Parent())+" as one first")
+		m.refuse(r, "it is not directly below a TLD of this registry: create "+string(registry.DomainName(r.GetKey()).Parent())+" as one first, "+
+			"or correct the name, for tables under [values.name]")
 		return
 	}
 	if !m.prepareExpiry(r) {

@@ -92,18 +92,26 @@ func (m *importer) onlyOne(wholes []*record) *record {
 	for _, r := range wholes[1:] {
 		switch {
 		case r.digest != 0 && r.digest == first.digest:
-			m.note(r, "the row equals line %d in all imported columns, and counts once", first.line)
+			m.note(r, "the row equals %s in all imported columns, and counts once", m.lineOf(first, r))
 			for problem := range strings.Lines(r.problem) { // only this row may be struck out
 				first.addProblem(strings.TrimSuffix(problem, "\n"))
 			}
 		case !m.hasHolders || r.kind() != registry.KindContact:
-			first.addProblem(fmt.Sprintf("it is there twice, also in line %d, and neither is taken: remove the wrong one", r.line))
+			first.addProblem(fmt.Sprintf("it is there twice, also in %s, and neither is taken: remove the wrong one", m.lineOf(r, first)))
 		default:
-			first.addProblem(fmt.Sprintf("line %d seems to have the same holder with other data, and neither is taken: "+
-				"make them equal, or give two people different ids in the column registrant", r.line))
+			first.addProblem(fmt.Sprintf("%s seems to have the same holder with other data, and neither is taken: "+
+				"make them equal, or give two people different ids in the column registrant", m.lineOf(r, first)))
 		}
 	}
 	return first
+}
+
+// lineOf says where a record stands, for a finding about another one.
+func (m *importer) lineOf(r, other *record) string {
+	if r.file == other.file {
+		return fmt.Sprint("line ", r.line)
+	}
+	return fmt.Sprintf("line %d of %s", r.line, m.files[r.file])
 }
 
 // nameHosts resolves the records that refer to hosts by ROID into records that refer to them by

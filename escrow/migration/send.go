@@ -205,7 +205,8 @@ func (m *importer) sendClass(tld registry.DomainName, records []*record, class r
 
 func (m *importer) sendDomains() error {
 	out := &outbox{importer: m, after: func(r *record, outcome core.ImportOutcome) {
-		if outcome&^core.ImportOtherID == core.ImportCreated && r.kind() == registry.KindDomain {
+		isTaken := outcome == core.ImportCreated || outcome == core.ImportCorrected
+		if isTaken && r.kind() == registry.KindDomain {
 			m.foretellMessages(r)
 		}
 		// A new name without a status is published just as it was imported, so a large import need

@@ -58,8 +58,9 @@ func (w *tableMap) doubtAbout(field, value string, doubt *workbook.Doubt) string
 	isTranslated := w.translateValue(strings.TrimSuffix(field, own), own, value) != value
 	switch {
 	case lacksResult:
-		return field + " is a formula without a stored result: open the workbook in a spreadsheet program, recalculate it, and save it again"
-	case isTranslated, slices.Contains([]string{"voice", "fax", "phone", "abuse_phone"}, own): // such a telephone number is a loss
+		return field + " is a formula without a stored result: open the workbook, recalculate all of it " +
+			"(Ctrl+Alt+F9 in Excel, Ctrl+Shift+F9 in LibreOffice), and save it again"
+	case isTranslated, slices.Contains([]string{"voice", "fax", "phone", "abuse_phone", "roid"}, own): // such a value is a loss
 		return ""
 	default:
 		return field + " is a long number that the spreadsheet has rounded: format the cell as text, and enter the number again"
@@ -82,14 +83,16 @@ func (t *table) checkCells(r *record, values []string, doubts rowDoubts) (isSure
 	return isSure
 }
 
-// isUncalculated reports whether formulas without results stand for both the name and the expiry.
-// Such a row only looks like a total.
-func (t *table) isUncalculated(doubts rowDoubts) bool {
-	var fields []string
-	for i := range t.fields {
-		if doubts.lacksResult(i) {
-			fields = append(fields, t.fields[i]...)
+// isUncalculated reports whether a formula without a result stands for the name of a row that has
+// other imported cells too. Such a row only looks like a total.
+func (t *table) isUncalculated(values []string, doubts rowDoubts) bool {
+	lacksName, hasOthers := false, false
+	for i, fields := range t.fields {
+		if slices.Contains(fields, "name") {
+			lacksName = doubts.lacksResult(i)
+		} else if len(fields) > 0 && isFilled(values[i]) && !totalWord.MatchString(values[i]) {
+			hasOthers = true
 		}
 	}
-	return slices.Contains(fields, "name") && slices.Contains(fields, "expires_at")
+	return lacksName && hasOthers
 }

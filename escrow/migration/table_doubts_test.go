@@ -82,6 +82,15 @@ func TestAFormulaWithoutAResultRefusesOnlyARowThatNeedsIt(t *testing.T) {
 	want(t, "1 2 1", s.Domains.Created, s.Domains.Refused, s.Contacts.Created)
 }
 
+func TestAnUncalculatedNameWithAHolderIsNoTotal(t *testing.T) {
+	book := workbookOf(t, []any{"name", "expires_at", "registrant"}, []any{"one.example", "2029-06-01"}, []any{nil, nil, "ministry"}, []any{nil, nil, "Total"})
+	for _, cell := range []string{"A3", "A4"} {
+		require(t, book.SetCellFormula(firstSheet, cell, "Z1"))
+	}
+	s := worldOfAcme(t, false).takeAsForecast(saved(t, book), migration.Options{}, "names.xlsx:3\tdomain 0", "names.xlsx:4: the row has neither")
+	want(t, "1 1", s.Domains.Created, s.Domains.Refused)
+}
+
 func TestARoundedNumberRefusesItsRow(t *testing.T) {
 	const defaults = "[defaults]\ncountry_code = 'NO'\nidentity_type = 'national'"
 	book := workbookOf(t, holderHeadings("registrant_identity"), holderRow("one.example", 123456789012345), holderRow("two.example", 1234567890123450))

@@ -1,12 +1,10 @@
 package migration
 
 import (
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -30,86 +28,54 @@ type tableFile struct {
 // tableName is what flags and maps call the table of a kind.
 func tableName(kind registry.ObjectKind) string { return kind.String() + "s" }
 
-// open returns the table of a kind, which must be closed.
-func (s *Tables) open(m *importer, kind registry.ObjectKind, encoding string) (*tableFile, error) {
+// tablePart is a file, or one of its sheets. Several sheets are one table, in which a column that a
+// sheet lacks is empty.
+type tablePart struct {
+	kind registry.ObjectKind
+	// sheet is "" if none is named. name is what findings call the part.
+	file, sheet, name string
+}
+
+// parts returns those of the table of a kind.
+func (s *Tables) parts(kind registry.ObjectKind) (parts []tablePart) {
 	file := s.file(kind)
-	sheetName := s.Sheets[tableName(kind)]
-	if workbook.IsWorkbook(file) {
-		sheet, err := m.openSheet(kind, file, sheetName)
+	sheets := s.Sheets[tableName(kind)]
+	if len(sheets) <= 1 {
+		return []tablePart{{kind: kind, file: file, sheet: strings.Join(sheets, ""), name: file}}
+	}
+	for _, sheet := range sheets {
+		parts = append(parts, tablePart{kind: kind, file: file, sheet: sheet, name: file + "[" + sheet + "]"})
+	}
+	return parts
+}
+
+// open returns the text of a part, which must be closed.
+func (p tablePart) open(m *importer, encoding string) (*tableFile, error) {
+	if workbook.IsWorkbook(p.file) {
+		sheet, err := m.openSheet(p)
 		if errors.Is(err, workbook.ErrChooseSheet) {
-			return nil, fmt.Errorf("%w with --sheet %s=NAME", err, tableName(kind))
+			return nil, fmt.Errorf("%w with --sheet %s=NAME, and repeat that for each further sheet of %[2]s", err, tableName(p.kind))
 		}
 		if err != nil {
 			return nil, err
 		}
 		return &tableFile{Reader: sheet, Closer: sheet, sheet: sheet}, nil
 	}
-	if workbook.IsOldOrLocked(file) {
+	if workbook.IsOldOrLocked(p.file) {
 		return nil, errors.New("the file is an .xls workbook, or one with a password: save it as .xlsx without a password")
 	}
-	f, err := os.Open(file)
+	f, err := os.Open(p.file)
 	if err != nil {
 		return nil, err
 	}
 	text, err := textfile.NamedReader(f, encoding)
-	if err == nil && sheetName != "" {
+	if err == nil && p.sheet != "" {
 		err = errors.New("the file is no .xlsx workbook, so it has no sheets: leave out --sheet")
 	}
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
 	return &tableFile{Reader: text, Closer: f}, nil
-}
-
-// openSheet takes for the domains the only sheet that has names of this registry, if none is named.
-func (m *importer) openSheet(kind registry.ObjectKind, file, name string) (*workbook.Sheet, error) {
-	if kind != registry.KindDomain || name != "" {
-		return workbook.Open(m.ctx, file, name, m.Dir)
-	}
-	sheet, err := workbook.Open(m.ctx, file, m.domainSheet, m.Dir)
-	several, isSeveral := errors.AsType[*workbook.SeveralSheetsError](err)
-	if !isSeveral {
-		return sheet, err
-	}
-	var withNames, others []string
-	for _, candidate := range several.Names {
-		if m.mayHaveNames(file, candidate) {
-			withNames = append(withNames, candidate)
-		} else {
-			others = append(others, candidate)
-		}
-	}
-	if len(withNames) != 1 {
-		return nil, err
-	}
-	m.domainSheet = withNames[0]
-	m.note(nil, "%s: only the sheet %q has domain names, so these are left out: %s", file, m.domainSheet, quotedList(others))
-	return workbook.Open(m.ctx, file, m.domainSheet, m.Dir)
-}
-
-// mayHaveNames reports whether a sheet has a cell with a name below a level of this registry, or
-// cannot be read to its end.
-func (m *importer) mayHaveNames(file, name string) bool {
-	sheet, err := workbook.Open(m.ctx, file, name, m.Dir)
-	if err != nil {
-		return true
-	}
-	defer func() { _ = sheet.Close() }() // only read
-	isName := func(cell string) bool {
-		cell = strings.TrimSpace(cell)
-		return !strings.ContainsAny(cell, "@/ ") && m.isUnderOurTLD(cell) && !m.isLevel(cell)
-	}
-	rows := csv.NewReader(sheet)
-	for m.failed() == nil {
-		cells, err := rows.Read()
-		if errors.Is(err, io.EOF) {
-			return false
-		}
-		if err != nil || slices.ContainsFunc(cells, isName) {
-			break
-		}
-	}
-	return true
 }
 
 // rows reads up to the headings, as rowfile.NewTable does. The cells of a sheet cannot slip into

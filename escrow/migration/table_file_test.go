@@ -1,6 +1,7 @@
 package migration_test
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -67,7 +68,7 @@ func TestEachTableHasItsSheet(t *testing.T) {
 	_, _, err := w.try(source, migration.Options{})
 	wantAll(t, fmt.Sprint(err), `the sheets "Sheet1", "People" have values`, "--sheet contacts=NAME")
 
-	source.Sheets = map[string]string{"domains": firstSheet, "contacts": "People"}
+	source.Sheets = map[string][]string{"domains": {firstSheet}, "contacts": {"People"}}
 	w.take(source, migration.Options{})
 	want(t, "Ada", w.contact(w.domain("one.example").Registrant).Postal[0].Name)
 
@@ -95,7 +96,7 @@ func TestOnlyTotalsAndCaptionsAreLeftOut(t *testing.T) {
 		"Total .example:,2,,":    true,
 		".example,,,":            true,
 		"Total shop.example,2,,": false,
-		"Total,2,,shop.example":  false,
+		"Total,2,shop.example,":  false,
 		"shop,,,":                false,
 		"shop,01.03.2029,,":      false,
 		",2029-03-01,,":          false,
@@ -161,4 +162,57 @@ func TestAFinalDotMakesNoOtherFormatOfDates(t *testing.T) {
 		want(t, "2030-03-25 00:00:00 2030-03-26 00:00:00 2030-03-27 14:30:00",
 			w.domain("one.example").ExpiresAt, w.domain("two.example").ExpiresAt, w.domain("late.example").ExpiresAt)
 	}
+}
+
+func addSheet(t *testing.T, book *excelize.File, name string, rows ...[]any) {
+	must(book.NewSheet(name))
+	for i, row := range rows {
+		require(t, book.SetSheetRow(name, fmt.Sprint("A", i+1), &row))
+	}
+}
+
+func TestASheetWithTheSameHeadingsIsNotLeftOut(t *testing.T) {
+	book := workbookOf(t, []any{"name", "expires_at"}, []any{"one.example", "2029-06-01"})
+	addSheet(t, book, "Labels", []any{"Name", "expires_at"}, []any{"two", "2029-06-01"})
+	_, _, err := worldOfAcme(t, false).try(saved(t, book), migration.Options{})
+	wantAll(t, fmt.Sprint(err), "--sheet domains=NAME")
+}
+
+func TestSeveralSheetsAreOneTable(t *testing.T) {
+	book := workbookOf(t, []any{"Domain", "Expiry", "NS1"}, []any{"one.example", "25.06.2029", "ns.a.test"}, []any{"both.example", "25.06.2029"})
+	addSheet(t, book, "State", []any{"Ministries"}, []any{"Valid until", "Domain"}, []any{"01-Mar-30", "two.example"}, []any{"01-Mar-30", "both.example"})
+	source := saved(t, book)
+	source.Sheets = map[string][]string{"domains": {firstSheet, "State"}}
+	w := worldOfAcme(t, false)
+	_, _, err := w.try(source, migration.Options{DryRun: true})
+	proposed, isProposed := errors.AsType[*migration.MapProposedError](err)
+	if !isProposed {
+		t.Fatalf("no map is proposed: %v", err)
+	}
+	source.Map = proposed.Map
+	s := w.takeAsForecast(source, migration.Options{}, "names.xlsx[Sheet1]:3\tdomain both.example", "also in line 4 of ", "names.xlsx[State], and neither")
+	one, two := w.domain("one.example"), w.domain("two.example")
+	want(t, "2 1 2029-06-25 00:00:00 2030-03-01 00:00:00", s.Domains.Created, s.Domains.Refused, one.ExpiresAt, two.ExpiresAt)
+	want(t, "1 0", len(one.NameServers), len(two.NameServers))
+}
+
+func TestARowThatContinuesANameIsNoCaption(t *testing.T) {
+	for _, row := range []string{",,ns3.a.test; ns4.a.test,", ",,,2 13 2 ABCD"} {
+		source := domainRows(t, "name,expires_at,name_servers,ds\none.example,2029-06-01,ns.a.test,\n"+row+"\n")
+		s := worldOfAcme(t, false).take(source, migration.Options{DryRun: true}, "it has no name")
+		want(t, "1", s.Misfits)
+	}
+}
+
+func TestANameInAnUnusedColumnOfAFooterIsShownAndStopsNothing(t *testing.T) {
+	source := withMap(t, domainRows(t, "name,expires_at,note\none.example,2029-06-01,\nTotal: 1,,nic.example\n"), "ignore = ['note']")
+	s := worldOfAcme(t, false).take(source, migration.Options{})
+	want(t, "1 0", s.Domains.Created, s.Misfits)
+	wantAll(t, s.Text("report"), "it has a domain name in a column that is not imported")
+}
+
+func TestSecondsMayBeShownWithSpacesAndTheirUnit(t *testing.T) {
+	w := worldOfAcme(t, false)
+	w.take(domainRows(t, "name,expires_at,max_sig_life_seconds,ds\none.example,2029-06-01,604 800 s,7 13 2 "+strings.Repeat("AB", 32)+"\n"), migration.Options{})
+	want(t, "604800", w.domain("one.example").MaxSigLifeSeconds)
 }

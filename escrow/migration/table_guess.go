@@ -15,7 +15,7 @@ const (
 )
 
 // nameServerHeading matches the heading of a column with name servers, which may lie under the registry's TLDs too.
-const nameServerHeading = `^ns\d*$|nameserver|^(primary|secondary|other)?dns\d*$`
+const nameServerHeading = `nameserver|^(primary|secondary|other)?d?ns\d*$`
 
 // clue is a sign that a column has a field: its heading or most of its values match. values may be "".
 type clue struct{ field, heading, values string }
@@ -23,8 +23,8 @@ type clue struct{ field, heading, values string }
 // clues returns those for a kind of table. The first that fits counts.
 func clues(kind registry.ObjectKind) []clue {
 	common := []clue{
-		{"sponsor", "registrar|sponsor|clid", ""},
-		{"created_at", "creat|registered|registrationdate|dateofregistration|regdate|since|granted", ""},
+		{"sponsor", "registrar|sponsor|clid|agent", ""},
+		{"created_at", "creat|registered|registrationdate|dateofregistration|regdate|datereg|since|granted", ""},
 		{"statuses", "status", ""},
 	}
 	person := []clue{
@@ -57,6 +57,12 @@ func clues(kind registry.ObjectKind) []clue {
 	}
 }
 
+// headingWords joins the words of a heading, as clues have them. "Renewal" alone may be the last one,
+// but one that is due is the expiry.
+func headingWords(heading string) string {
+	return strings.NewReplacer(".", "", "/", "", "renewaldue", "expiry").Replace(normalizeWord(heading))
+}
+
 // guessColumns gives the columns of a table their fields. Values count only for the fields that no
 // heading suggests.
 func (s *Tables) guessColumns(t *sample, mapping *tableMap) {
@@ -74,7 +80,7 @@ func (s *Tables) guessColumns(t *sample, mapping *tableMap) {
 		}
 	}
 	s.guessBy(t, func(sign clue, c *column) bool {
-		return regexp.MustCompile(sign.heading).MatchString(normalizeWord(c.heading))
+		return regexp.MustCompile(sign.heading).MatchString(headingWords(c.heading))
 	})
 	s.guessBy(t, func(sign clue, c *column) bool {
 		return contactField(t.kind, sign.field) == "name" && c.isContactPerson()
@@ -157,7 +163,7 @@ func (s *sample) guessedAs(field string) (headings []string) {
 }
 
 // misleading matches the headings that may be about another time or person than their clue suggests.
-var misleading = regexp.MustCompile(`renewal|last|previous|former|admin|tech|billing|abuse|security|reseller`)
+var misleading = regexp.MustCompile(`renewal|last|previous|former|admin|tech|billing|abuse|security|reseller|agent`)
 
 // isPlainHeading reports whether a heading names the field, and has only words that belong to it.
 func isPlainHeading(kind registry.ObjectKind, field, heading string) bool {
@@ -179,7 +185,7 @@ func isPlainHeading(kind registry.ObjectKind, field, heading string) bool {
 // isDoubtful reports whether a person must choose. Several columns are one list only if they are
 // name servers or addresses of hosts, or are numbered.
 func isDoubtful(kind registry.ObjectKind, field string, headings []string) bool {
-	stem := func(heading string) string { return strings.TrimRight(normalizeWord(heading), "0123456789.") }
+	stem := func(heading string) string { return strings.TrimRight(headingWords(heading), "0123456789") }
 	for _, heading := range headings {
 		isUnlike := field != "name_servers" && field != "addresses" && stem(heading) != stem(headings[0])
 		if isUnlike || !isPlainHeading(kind, field, stem(heading)) {

@@ -14,7 +14,6 @@ import (
 	"unicode"
 
 	"cadastre/internal/textfile"
-	"cadastre/internal/timetext"
 	"cadastre/internal/tomlfile"
 	"cadastre/registry"
 )
@@ -35,7 +34,7 @@ const (
 type tableMap struct {
 	columns                   []*mappedColumn
 	statusNames, registrarIDs map[string]string
-	dateFormat, dateLayout    string
+	dateFormats               []dateFormat
 	encoding                  string
 	backslashes, struck       string
 	// place is the time zone for times that have none. days is set if the map names no time zone
@@ -142,7 +141,7 @@ func (w *tableMap) takeAll(section, key string, value any) error {
 }
 
 func takesOneValue(section, key string) bool {
-	isSetting := section == "" && slices.Contains([]string{"date_format", "time_zone", "encoding", "backslashes", struckKey}, key)
+	isSetting := section == "" && slices.Contains([]string{"time_zone", "encoding", "backslashes", struckKey}, key)
 	return isSetting || section == "defaults" || section == "registrar_ids"
 }
 
@@ -164,8 +163,7 @@ func (w *tableMap) take(section, key, value string) (err error) {
 	case !isOfFile:
 		return errors.New("the sections are domains, hosts, contacts, registrars, defaults, values.FIELD, status_names and registrar_ids")
 	case section == "" && key == "date_format":
-		w.dateFormat = value
-		w.dateLayout, err = dateLayout(value)
+		err = w.takeDateFormat(value)
 	case section == "" && key == "time_zone":
 		w.place, err = time.LoadLocation(value)
 	case section == "" && key == "encoding":
@@ -190,73 +188,6 @@ func (w *tableMap) take(section, key, value string) (err error) {
 		return errors.New("there is no such fact; see: cadastre import csv --help")
 	}
 	return err
-}
-
-// dateLayout translates a form such as DD.MM.YYYY.
-func dateLayout(format string) (string, error) {
-	day := "2"
-	month := "1"
-	// without separators, day and month have two digits each
-	if format = strings.ToUpper(format); strings.Trim(format, "YMD") == "" {
-		day = "02"
-		month = "01"
-	}
-	layout := strings.NewReplacer("YYYY", "2006", "YY", "06", "MMM", "Jan", "MM", month, "DD", day).Replace(format)
-	sample := time.Date(2027, time.November, 23, 0, 0, 0, 0, time.UTC)
-	if read, err := time.Parse(layout, sample.Format(layout)); err != nil || !read.Equal(sample) || strings.Contains(layout, ":") {
-		return "", errors.New("want the date alone, of DD, MM or MMM, and YYYY or YY, such as 'DD.MM.YYYY'; a time of day after it is understood")
-	}
-	return strings.TrimSuffix(layout, "."), nil
-}
-
-// parseInLayout reads a date with or without a final dot.
-func parseInLayout(value, layout string, place *time.Location) (time.Time, bool) {
-	at, isRead := timetext.ParseLayout(value, layout, place)
-	if !isRead {
-		at, isRead = timetext.ParseLayout(value, layout+".", place)
-	}
-	return at.UTC(), isRead
-}
-
-// parseDate reads a date in the map's format, or in one that needs no map.
-func (w *tableMap) parseDate(value string) (time.Time, bool) {
-	at, isRead := timetext.ParseCell(value, w.dateLayout, w.place)
-	if isRead || w.dateLayout == "" {
-		return at, isRead
-	}
-	return parseInLayout(value, w.dateLayout, w.place)
-}
-
-// timestamp returns a date of the tables in the form of RFC 3339. If it cannot be read, the record
-// gets a problem, either here or when it takes the value.
-func (w *tableMap) timestamp(r *record, field, value string) string {
-	if strings.HasPrefix(value, "0000-00-00") { // MySQL's way of writing "no date"
-		return ""
-	}
-	if at, ok := w.parseDate(value); ok {
-		return w.days.instant(value, at).Format(time.RFC3339Nano)
-	}
-	plain := printable(value)
-	if w.dateFormat != "" && plain != "" && !w.isDate(plain) && !dayNumber.MatchString(plain) {
-		r.fail(field, plain, fmt.Sprintf("a date in the map's date_format, %s; the map can translate others, under [values.%s]", w.dateFormat, field))
-		return ""
-	}
-	return value
-}
-
-func (w *tableMap) isDate(value string) bool {
-	_, isRead := w.parseDate(value)
-	return isRead
-}
-
-// period returns a value such as "auto-renew until 2027-03-01" with the time that its date stands for.
-func (w *tableMap) period(value string) string {
-	name, end, _ := strings.Cut(strings.TrimSpace(value), " until ")
-	day, err := time.Parse(time.DateOnly, end)
-	if err != nil {
-		return value
-	}
-	return name + " until " + w.days.instant(end, day).Format(time.RFC3339)
 }
 
 // ignores reports whether the map leaves the column out.

@@ -27,7 +27,7 @@ func TestKeysWithoutEffectAreReportedAndStopNothing(t *testing.T) {
 		"[domains]\nregistrant_expires_at = 'Until'": "no such fact",
 		"[values.class]\na = 'b'":                    "no table has this field",
 		"colour = []":                                "the list is empty",
-		"date_format = ['DD.MM.YY', 'DD/MM/YY']":     "takes one value",
+		"date_format = ['DD.MM.YY', 'MM.DD.YY']":     "only the last of those",
 		"[defaults]\ncity = ['Oslo', 'Bergen']":      "takes one value",
 		"[defaults]\nemail = ''":                     "an empty default",
 		"[defaults]\ntrunk_prefix = '0'":             "add calling_code",

@@ -62,11 +62,15 @@ func (s *Tables) writeProposal(m *importer, mapping *tableMap, path string) erro
 	}
 	p := &proposal{country: s.Country, now: m.Now, registrars: m.Registrars, hasZones: len(s.Zones) > 0}
 	for _, kind := range s.kinds() {
-		t, err := s.readSample(m, kind, mapping.encoding)
-		if err != nil {
-			return fmt.Errorf("%s: %w", s.file(kind), err)
+		t := &sample{kind: kind}
+		for _, part := range s.parts(kind) {
+			sheet, err := m.readSample(part, mapping.encoding)
+			if err != nil {
+				return fmt.Errorf("%s: %w", part.name, err)
+			}
+			s.guessColumns(sheet, mapping)
+			t.join(sheet)
 		}
-		s.guessColumns(t, mapping)
 		p.tables = append(p.tables, t)
 	}
 	p.line("# These are guesses. The fields are listed by: cadastre import csv --help")
@@ -192,61 +196,4 @@ func quotedList(texts []string) string {
 		list = append(list, quoted(text))
 	}
 	return "[" + strings.Join(list, ", ") + "]"
-}
-
-// dateFormats returns the date formats that a proposal tries.
-func dateFormats() []string {
-	formats := []string{"YYYY.MM.DD", "MMM DD, YY"}
-	for _, divider := range []string{".", "/", "-", " "} {
-		for _, order := range []string{"DD MM YYYY", "MM DD YYYY", "DD MM YY", "MM DD YY", "YY MM DD", "DD MMM YYYY", "DD MMM YY"} {
-			if divider != "." || strings.HasPrefix(order, "DD") { // those who write dots begin with the day
-				formats = append(formats, strings.ReplaceAll(order, " ", divider))
-			}
-		}
-	}
-	return formats
-}
-
-// writeDateFormat proposes a date_format for the dates that cannot be read without one. If exactly
-// one format reads all the dates that any format can read, it chooses that format. Otherwise it
-// leaves the choice to a person.
-func (p *proposal) writeDateFormat() {
-	dates := p.valuesFor(func(field string) bool { return strings.HasSuffix(field, "_at") })
-	dates = slices.DeleteFunc(dates, (&tableMap{place: time.UTC}).isDate)
-	readable := map[string]bool{}
-	counts := map[string]int{}
-	for _, format := range dateFormats() {
-		layout, _ := dateLayout(format) // all of these are valid
-		for _, date := range dates {
-			_, isRead := parseInLayout(date, layout, time.UTC)
-			if isRead {
-				readable[date] = true
-				counts[format]++
-			}
-		}
-	}
-	some := slices.DeleteFunc(dateFormats(), func(format string) bool { return counts[format] == 0 })
-	all := slices.DeleteFunc(slices.Clone(some), func(format string) bool { return counts[format] < len(readable) })
-	switch {
-	case len(all) == 1:
-		p.line("date_format = %q", all[0])
-	case len(all) > 1:
-		p.writeDateChoice("The dates can be read in several ways.", all)
-	case len(some) > 0:
-		p.writeDateChoice("The dates have several forms, and a map takes one.", some)
-	case len(dates) > 0:
-		p.line("# No format was found for dates such as %s. Give one, or translate them under [values.FIELD]:", quoted(dates[0]))
-		p.line(`# date_format = "DD.MM.YYYY"`)
-	}
-	unread := slices.DeleteFunc(dates, func(date string) bool { return readable[date] })
-	if len(some) > 0 && len(unread) > 0 {
-		p.line("# No format reads dates such as %s. Translate them under [values.FIELD].", quoted(unread[0]))
-	}
-}
-
-func (p *proposal) writeDateChoice(reason string, formats []string) {
-	p.line("# %s Remove the # before the right one:", reason)
-	for _, format := range formats {
-		p.line("# date_format = %q", format)
-	}
 }

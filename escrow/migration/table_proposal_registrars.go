@@ -24,14 +24,39 @@ func (p *proposal) writeRegistrars() {
 	}
 	p.line("\n[registrar_ids]")
 	p.line("# Give each its id here (cadastre registrar list), and remove any #. A new id makes a registrar, disabled.")
-	for _, name := range names[:min(len(names), maxProposedWords)] {
+	names = names[:min(len(names), maxProposedWords)]
+	newIDs := p.newRegistrarIDs(names)
+	for _, name := range names {
 		ids := p.registrarsCalled(name)
 		if len(ids) == 1 {
 			p.line("%s = %q", quoted(name), ids[0])
 		} else {
-			p.line("# %s = %q", quoted(name), suggestedID(name))
+			p.line("# %s = %q", quoted(name), newIDs[foldSpelling(name)])
 		}
 	}
+}
+
+// newRegistrarIDs suggests an id for each folded name. Only names that differ in nothing but case
+// share one, also with a registrar that is here.
+func (p *proposal) newRegistrarIDs(names []string) map[string]string {
+	ids := map[string]string{}
+	owners := map[string]string{} // the folded names by their folded ids
+	for id := range p.registrars {
+		owners[foldSpelling(string(id))] = foldSpelling(string(id))
+	}
+	for _, name := range names {
+		folded := foldSpelling(name)
+		if ids[folded] != "" {
+			continue
+		}
+		id := suggestedID(name)
+		if owner := owners[foldSpelling(id)]; owner != "" && owner != folded {
+			id = hashedID(folded)
+		}
+		ids[folded] = id
+		owners[foldSpelling(id)] = folded
+	}
+	return ids
 }
 
 func (p *proposal) registrarsCalled(name string) []registry.RegistrarID {

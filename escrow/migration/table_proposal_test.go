@@ -54,14 +54,16 @@ func TestAProposalTakesNoHeadingThatTheValuesContradict(t *testing.T) {
 func TestAProposalHasTheFormatOfTheDates(t *testing.T) {
 	w := worldOfAcme(t, false)
 	for dates, lines := range map[string]string{
-		"04-Mar-27 2029-01-01 never": "\ndate_format = \"DD-MMM-YY\"",
-		"04.03.27":                   "\ndate_format = \"DD.MM.YY\"",
-		"4/3/2027 12/31/2027":        "\ndate_format = \"MM/DD/YYYY\"",
-		"4/3/2027":                   "\n# date_format = \"DD/MM/YYYY\"\n# date_format = \"MM/DD/YYYY\"",
-		"31/12/2027 12/31/2027":      "several forms",
-		"25.03.2030 26.03.2030.":     "\ndate_format = \"DD.MM.YYYY\"\n\n",
-		"25.03.2030 soon-2030":       `No format reads dates such as "soon-2030"`,
-		"4.mars.2027":                "No format was found",
+		"04-Mar-27 2029-01-01 never":    "\ndate_format = \"DD-MMM-YY\"",
+		"04.03.27":                      "\ndate_format = \"DD.MM.YY\"",
+		"4/3/2027 12/31/2027":           "\ndate_format = \"MM/DD/YYYY\"",
+		"4/3/2027":                      "\n# date_format = \"DD/MM/YYYY\"\n# date_format = \"MM/DD/YYYY\"",
+		"31/12/2027 12/31/2027":         "several ways",
+		"31/12/2027 4/3/2027 04-Mar-27": "\ndate_format = [\"DD/MM/YYYY\", \"DD-MMM-YY\"]",
+		"4/3/2027 04-Mar-27":            "several ways",
+		"25.03.2030 26.03.2030.":        "\ndate_format = \"DD.MM.YYYY\"\n\n",
+		"25.03.2030 soon-2030":          `No format reads dates such as "soon-2030"`,
+		"4.mars.2027":                   "No format was found",
 	} {
 		table := "Domain,Expiry\n"
 		for _, day := range strings.Fields(dates) {
@@ -113,6 +115,25 @@ func TestAProposalHasTheRegistrarsAndCountries(t *testing.T) {
 	writeFile(t, source.Map, strings.Replace(text, `# "Bravo`, `"Bravo`, 1))
 	w.take(source, migration.Options{})
 	want(t, "acme bravo-hosting-bv", w.domain("one.example").Sponsor, w.domain("two.example").Sponsor)
+}
+
+func TestAProposalGivesNoTwoRegistrarsOneID(t *testing.T) {
+	w := worldOfAcme(t, false)
+	table := "Domain,Expires,Registrar\n"
+	for i, name := range []string{"Internet Services Arnhem", "Internet Services Breda", "Дом Acme", "NetCarib", "netcarib"} {
+		table += fmt.Sprintf("name%d.example,2029-06-01,%s\n", i, name)
+	}
+	source, text := w.propose(table)
+	writeFile(t, source.Map, strings.ReplaceAll(text, "\n# \"", "\n\""))
+	s := w.take(source, migration.Options{})
+	isShared := w.domain("name3.example").Sponsor == w.domain("name4.example").Sponsor
+	want(t, "4 true", s.Registrars.Created, isShared)
+}
+
+func TestAProposalKnowsAbbreviatedHeadings(t *testing.T) {
+	_, text := worldOfAcme(t, false).propose("Domain,Company / Organisation,Tel. No.,Date Reg.,Renewal Due,Primary NS,Agent\n" +
+		"one.example,Ada AS,22 00 00 00,2020-06-01,2029-06-01,ns.a.test,acme\n")
+	wantAll(t, text, "\nregistrant_organization = ", "\nregistrant_voice = ", "\ncreated_at = ", "\nexpires_at = ", "\nname_servers = ", "\n# sponsor = ")
 }
 
 func TestAProposalSettlesNoStandInWhileAColumnIsOpen(t *testing.T) {

@@ -90,7 +90,7 @@ func (p *proposal) writeDefaults() {
 		if countryGap.missing == 0 {
 			lines = append(lines, fmt.Sprintf("# country_code = %q", p.country))
 		}
-		lines = append(lines, `# calling_code = "+"`, `# trunk_prefix = "0"`)
+		lines = append(lines, `# calling_code = "+"`, `# trunk_prefix = "0"`, `# phone_digits = "9"    # their lengths without both`)
 	}
 	if len(lines) > 0 {
 		p.line("\n[defaults]\n# A row that lacks one of these values is refused, unless it gets a stand-in here.")
@@ -156,7 +156,7 @@ func (p *proposal) writeCountries() {
 
 // countryCodes returns those of ISO 3166-1 by the folded English names of the countries.
 func countryCodes() map[string]string {
-	codes := map[string]string{"uk": "GB"}
+	codes := map[string]string{"uk": "GB", "usa": "US"}
 	for first := 'A'; first <= 'Z'; first++ {
 		for second := 'A'; second <= 'Z'; second++ {
 			code := string([]rune{first, second})

@@ -3,12 +3,16 @@ package migration
 import (
 	"crypto/sha256"
 	"encoding/binary"
+	"regexp"
 	"slices"
 	"strings"
 
 	"cadastre/fsm/core"
 	"cadastre/registry"
 )
+
+// shownSeconds matches a number as a sheet may show it, such as "3 600 s".
+var shownSeconds = regexp.MustCompile(`^(\d+|\d{1,3}( \d{3})+)( ?s)?$`)
 
 // unusedColumn blocks the import because of a column that has filledCells values, supplies no
 // field, and is not ignored by the map. column is the column's description, ready to be put into a
@@ -19,7 +23,12 @@ func (m *importer) unusedColumn(file, column string, filledCells int) {
 }
 
 func (m *importer) checkColumns(file string, t *table, headings []string) {
-	m.omitted[t.kind], m.omittedColumns[t.kind] = t.omitted(), t.omittedColumns()
+	if _, hasEarlierSheet := m.omitted[t.kind]; !hasEarlierSheet {
+		m.omitted[t.kind] = t.omitted()
+		m.omittedColumns[t.kind] = t.omittedColumns()
+	}
+	m.omitted[t.kind] &= t.omitted()
+	m.omittedColumns[t.kind] &= t.omittedColumns()
 	for i, fields := range t.fields {
 		for _, field := range fields {
 			if !isList(field) && t.columnsOf(field) > 1 {
@@ -69,7 +78,8 @@ func isList(field string) bool {
 func (t *table) digest(values []string) uint64 {
 	var cells []byte
 	for i, value := range values {
-		if len(t.fields[i]) > 0 {
+		for _, field := range t.fields[i] { // another sheet may have other columns
+			cells = append(cells, field...)
 			cells = binary.AppendUvarint(cells, uint64(len(value)))
 			cells = append(cells, value...)
 		}
@@ -105,6 +115,8 @@ func (t *table) cell(r *record, field, value string) {
 		value = t.mapping.timestamp(r, field, value)
 	case field == "statuses":
 		value = t.mapping.translate(value)
+	case (strings.HasPrefix(field, "ttl_") || field == "max_sig_life_seconds") && shownSeconds.MatchString(value):
+		value = strings.NewReplacer(" ", "", "s", "").Replace(value)
 	case field == "ds" || field == "key":
 		dividers = "\n;|,"
 	case field == "grace" || field == "host_attributes":

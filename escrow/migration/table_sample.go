@@ -45,9 +45,9 @@ type sample struct {
 	struckRows int
 }
 
-// readSample reads a whole table, since a column may have its first value in the last row.
-func (s *Tables) readSample(m *importer, kind registry.ObjectKind, encoding string) (*sample, error) {
-	f, err := s.open(m, kind, encoding)
+// readSample reads all of a part, since a column may have its first value in the last row.
+func (m *importer) readSample(part tablePart, encoding string) (*sample, error) {
+	f, err := part.open(m, encoding)
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +56,7 @@ func (s *Tables) readSample(m *importer, kind registry.ObjectKind, encoding stri
 	if err != nil {
 		return nil, err
 	}
-	found := &sample{kind: kind}
+	found := &sample{kind: part.kind}
 	for _, heading := range rows.Headings {
 		found.columns = append(found.columns, &column{heading: printable(heading)})
 	}
@@ -72,7 +72,7 @@ func (s *Tables) readSample(m *importer, kind registry.ObjectKind, encoding stri
 			return found, nil
 		case err != nil:
 			return nil, err
-		case kind != registry.KindDomain || slices.ContainsFunc(values, m.mayBeName): // not a total
+		case part.kind != registry.KindDomain || slices.ContainsFunc(values, m.mayBeName): // not a total
 			found.add(values, f.doubts(line))
 		}
 	}
@@ -148,6 +148,28 @@ func (s *sample) add(values []string, doubts rowDoubts) {
 		at, isKnown := slices.BinarySearch(c.values, value)
 		if !isKnown {
 			c.values = slices.Insert(c.values, at, value)
+		}
+	}
+}
+
+// join adds a further sheet of the table. A column whose heading an earlier sheet has keeps the
+// field that it got there, if any.
+func (s *sample) join(sheet *sample) {
+	s.rows += sheet.rows
+	s.struckRows += sheet.struckRows
+	earlier := s.columns
+	for _, c := range sheet.columns {
+		at := slices.IndexFunc(earlier, func(other *column) bool { return normalizeWord(other.heading) == normalizeWord(c.heading) })
+		if at < 0 {
+			s.columns = append(s.columns, c)
+			continue
+		}
+		known := earlier[at]
+		known.filled += c.filled
+		known.values = append(known.values, c.values...)
+		if known.guess == "" && len(known.fields) == 0 {
+			known.guess = c.guess
+			known.isDoubtful = c.isDoubtful
 		}
 	}
 }

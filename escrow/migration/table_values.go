@@ -105,10 +105,13 @@ func (m *importer) wholePhone(r *record, number string) (whole, doubt string) {
 	}
 	whole = "+" + code + " " + strings.TrimPrefix(national, trunk)
 	parsed, err := registry.ParsePhoneNumber(whole)
+	fits := func(digits string) bool { return slices.Contains(lengths, strconv.Itoa(len(digits))) }
 	switch _, digits, _ := strings.Cut(parsed, "."); {
 	case err != nil:
 		return number, ""
-	case len(lengths) > 0 && !slices.Contains(lengths, strconv.Itoa(len(digits))):
+	case !fits(digits) && strings.HasPrefix(digits, code) && fits(digits[len(code):]): // only the + is missing
+		return "+" + code + " " + digits[len(code):], ""
+	case len(lengths) > 0 && !fits(digits):
 		return whole, "its length is not among the phone_digits of the map"
 	case len(lengths) == 1: // a missing or doubled code would have changed the length
 	case strings.HasPrefix(national, code) && trunk != code:

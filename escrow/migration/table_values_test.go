@@ -71,7 +71,7 @@ func TestDoubtfulPhoneIsALoss(t *testing.T) {
 	for _, c := range []struct{ number, setting, doubt string }{
 		{"044 1234567 / 68", "", "second number"}, {"+380 44 1234567/68", "", "second number"}, {"123-45-67", "", "area code"},
 		{"380441234562", "", "calling code already"}, {"+380 044 123 45 67", "", "the 0 after"}, {"044 123456", nine, "phone_digits"},
-		{"044/1234567", "", ""}, {"441234567", nine, ""}, {"+39 06 1234567", nine, ""}, {"+380.0441234567", "", ""},
+		{"044/1234567", "", ""}, {"441234567", nine, ""}, {"(380) 44 1234567", nine, ""}, {"+39 06 1234567", nine, ""}, {"+380.0441234567", "", ""},
 	} {
 		_, report, err := w.try(&migration.Tables{
 			Contacts: writeFile(t, "c.csv", localHeadings+"c-one,acme,A,B,a@b.test,,,"+c.number+",UA\n"), Map: writeFile(t, "map.toml", ukrainianMap+c.setting),

@@ -18,9 +18,9 @@ import (
 // for each object. The path of a file that is not given is "".
 type Tables struct {
 	Domains, Contacts, Hosts, Registrars string
-	// Sheets maps the name of a table, such as "domains", to the sheet of its workbook that is to
+	// Sheets maps the name of a table, such as "domains", to the sheets of its workbook that are to
 	// be read.
-	Sheets map[string]string
+	Sheets map[string][]string
 	// Zones are the zone files that have the name servers, glue and DS records of the domains, each
 	// as FILE or TLD=FILE.
 	Zones []string
@@ -112,9 +112,11 @@ func (s *Tables) readFiles(m *importer, mapping *tableMap) error {
 		if kind != registry.KindRegistrar {
 			m.complete[kind] = true
 		}
-		err := s.readTable(m, &table{kind: kind, mapping: mapping})
-		if err != nil {
-			return fmt.Errorf("%s: %w", s.file(kind), err)
+		for _, part := range s.parts(kind) {
+			err := readTable(m, part, &table{kind: kind, mapping: mapping})
+			if err != nil {
+				return fmt.Errorf("%s: %w", part.name, err)
+			}
 		}
 	}
 	for _, c := range mapping.columns {
@@ -125,24 +127,23 @@ func (s *Tables) readFiles(m *importer, mapping *tableMap) error {
 	return nil
 }
 
-func (s *Tables) readTable(m *importer, t *table) error {
-	file := s.file(t.kind)
-	f, err := s.open(m, t.kind, t.mapping.encoding)
+func readTable(m *importer, part tablePart, t *table) error {
+	f, err := part.open(m, t.mapping.encoding)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Close() }() // only read
 	rows, err := f.rows(t.keyColumn)
 	if errors.Is(err, rowfile.ErrNoHeadings) {
-		return m.missingHeadings(file, t)
+		return m.missingHeadings(part.file, t)
 	}
 	if err != nil {
 		return err
 	}
-	m.reportHiddenRows(file, f)
+	m.reportHiddenRows(part.name, f)
 	t.nameColumns(rows.Headings)
 	if t.columnsOf(t.key()) == 0 {
-		return s.readTableOfIDs(m, t.mapping, rows.Headings)
+		return readTableOfIDs(m, part, t.mapping, rows.Headings)
 	}
 	t.isSheet = f.sheet != nil
 	t.doubts = f.doubts
@@ -150,7 +151,7 @@ func (s *Tables) readTable(m *importer, t *table) error {
 	if t.hasTabs && t.mapping.backslashes == backslashEscapes {
 		rows.DisableQuoting() // a program that writes backslash escapes does not quote values
 	}
-	return m.readObjects(file, t, rows)
+	return m.readObjects(part.name, t, rows)
 }
 
 // missingHeadings returns the error for a file in which the heading of the key column was not
@@ -165,18 +166,18 @@ func (m *importer) missingHeadings(file string, t *table) error {
 }
 
 // readTableOfIDs reads the table of registrars again, as a list of their old and new ids.
-func (s *Tables) readTableOfIDs(m *importer, mapping *tableMap, headings []string) error {
-	info, err := os.Stat(s.Registrars)
+func readTableOfIDs(m *importer, part tablePart, mapping *tableMap, headings []string) error {
+	info, err := os.Stat(part.file)
 	if err == nil && !info.Mode().IsRegular() {
 		return errors.New("a list of old and new ids is read twice, so it cannot come from a pipe: save it as a file")
 	}
-	f, err := s.open(m, registry.KindRegistrar, mapping.encoding)
+	f, err := part.open(m, mapping.encoding)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Close() }() // only read
 	from, to := idColumns(headings)
-	return m.readIDs(s.Registrars, f, func(line int, ids []string) error {
+	return m.readIDs(part.name, f, func(line int, ids []string) error {
 		all := f.doubts(line)
 		doubts := rowDoubts{0: all[from], 1: all[to]}
 		mapping.dropStruck(ids, doubts)
@@ -227,8 +228,8 @@ func (m *importer) readRows(file string, t *table, rows *rowfile.Table) ([]int, 
 		case doubts.isStruck(key) && values[key] == "":
 			m.note(nil, "%s:%d: the row is left out, since its %s is struck out", file, line, t.key())
 		case !slices.ContainsFunc(values, isFilled):
-		case m.isTotal(t, values) && !t.isUncalculated(doubts):
-			m.note(nil, "%s:%d: the row has neither a name nor an expiry, and is left out as a total or a caption", file, line)
+		case m.isTotal(t, values) && !t.isUncalculated(values, doubts):
+			m.reportTotal(file, line, values)
 		default:
 			for i, value := range values {
 				if isFilled(value) {

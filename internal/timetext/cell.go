@@ -5,13 +5,10 @@ import (
 	"time"
 )
 
-// ParseCell parses a time as spreadsheets and databases write it. The date may have the given
-// layout, which may be "", or any common layout in which day and month cannot be confused.
-func ParseCell(value, layout string, place *time.Location) (time.Time, bool) {
-	for _, date := range [...]string{layout, "2006-1-2", "2006/1/2", "20060102", "2-Jan-2006", "2 Jan 2006", "Jan 2, 2006", "2 January 2006", "January 2, 2006"} {
-		if date == "" {
-			continue
-		}
+// ParseCell parses a time as spreadsheets and databases write it. The date may have any common
+// layout in which day and month cannot be confused.
+func ParseCell(value string, place *time.Location) (time.Time, bool) {
+	for _, date := range [...]string{"2006-1-2", "2006/1/2", "20060102", "2-Jan-2006", "2 Jan 2006", "Jan 2, 2006", "2 January 2006", "January 2, 2006"} {
 		if at, ok := ParseLayout(value, date, place); ok {
 			return at.UTC(), true
 		}

@@ -23,7 +23,7 @@ type NamedDomain struct {
 func ReadNames(in io.Reader, file string, limit int) ([]NamedDomain, []string, error) {
 	column := rowfile.Column{Name: "expiresat", IsOptional: true}
 	return readNames(in, file, limit, column, func(d *NamedDomain, text string) error {
-		at, ok := timetext.ParseCell(text, "", time.UTC)
+		at, ok := timetext.ParseCell(text, time.UTC)
 		if !ok {
 			return fmt.Errorf("expires_at: %q: want a time such as 2027-01-31T00:00:00Z or a date such as 2027-01-31", text)
 		}

@@ -45,7 +45,7 @@ the other registry's words. Without one, a map is proposed for headings that are
 goes on with it:
 
   created_at = 'Reg. Date'       # in every file that has this column
-  date_format = 'DD.MM.YYYY'     # where day and month could be confused; 'DD-MMM-YY' for 04-Mar-27
+  date_format = 'DD.MM.YYYY'     # where day and month could be confused; or a list, as ['DD/MM/YYYY', 'DD-MMM-YY']
   time_zone = 'Europe/Berlin'    # of all dates; without it, times are in UTC, and days the registry's
   encoding = 'windows-1252'      # default UTF-8 or UTF-16; --encoding overrules it
   backslashes = 'escapes'        # \n, \t and \\ as COPY and mysql write them; or 'text'
@@ -75,7 +75,7 @@ func newImportCSVCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Short: "Import a registry from CSV files or workbooks",
 		Long:  importCSVHelp + objectImportHelp,
 		Example: "  cadastre import csv --domains names.csv --zone xx.zone --registrar house\n" +
-			"  cadastre import csv --domains register.xlsx --sheet Names --zone xx.zone --zone co.xx.zone --registrar house --dry-run\n" +
+			"  cadastre import csv --domains register.xlsx --sheet Names --zone xx=xx.zone --zone co.xx=co.zone --registrar house --dry-run\n" +
 			"  cadastre import csv --domains domains.csv --contacts contacts.csv --hosts hosts.csv --registrars registrars.csv --map map.toml --dry-run",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -100,7 +100,7 @@ func newImportCSVCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	f.StringVar(&source.Contacts, "contacts", "", "the table of contacts, with all that the domains name")
 	f.StringVar(&source.Hosts, "hosts", "", "the table of hosts")
 	f.StringVar(&source.Registrars, "registrars", "", "the table of registrars, or their ids under the headings old,new")
-	f.StringArrayVar(&o.sheets, "sheet", nil, "the sheet of a workbook that has several, as NAME, or as in contacts=NAME for each of several tables (repeatable)")
+	f.StringArrayVar(&o.sheets, "sheet", nil, "a sheet of the workbook to read, as NAME, or as in contacts=NAME if there are several tables (repeatable)")
 	f.Var((*fileList)(&source.Zones), "zone", "a zone file with the name servers, glue and DS records of the domains, as FILE or TLD=FILE (repeatable)")
 	f.StringVar(&source.Registrar, "registrar", "", "the registrar of all rows that have no sponsor")
 	f.StringVar(&source.Map, "map", "", "TOML file that maps the tables' headings and values to Cadastre's")
@@ -142,7 +142,7 @@ func (o *tableImport) chooseSheets() error {
 			given = append(given, table)
 		}
 	}
-	s.Sheets = map[string]string{}
+	s.Sheets = map[string][]string{}
 	for _, value := range o.sheets {
 		table, name, hasTable := strings.Cut(value, "=")
 		_, isTable := files[table]
@@ -153,15 +153,12 @@ func (o *tableImport) chooseSheets() error {
 			table = given[0]
 			name = value
 		}
-		switch {
-		case files[table] == "":
+		if files[table] == "" {
 			return &cli.UsageError{Reason: fmt.Sprintf("--sheet %q needs --%s FILE", value, table)}
-		case s.Sheets[table] != "":
-			return &cli.UsageError{
-				Reason: fmt.Sprintf("--sheet %q: the %s are in one sheet, and that is %q already: leave one out, or join them", value, table, s.Sheets[table]),
-			}
 		}
-		s.Sheets[table] = name
+		if name != "" && !slices.Contains(s.Sheets[table], name) {
+			s.Sheets[table] = append(s.Sheets[table], name)
+		}
 	}
 	return nil
 }

@@ -16,12 +16,12 @@ func TestEachSheetGoesToItsTable(t *testing.T) {
 		sheets []string
 		want   string
 	}{
-		{one, []string{"Names"}, "map[domains:Names] <nil>"},
-		{one, []string{"year=2027"}, "map[domains:year=2027] <nil>"},
-		{two, []string{"domains=Names", "contacts=People"}, "map[contacts:People domains:Names] <nil>"},
+		{one, []string{"Names"}, "map[domains:[Names]] <nil>"},
+		{one, []string{"year=2027"}, "map[domains:[year=2027]] <nil>"},
+		{two, []string{"domains=Names", "contacts=People"}, "map[contacts:[People] domains:[Names]] <nil>"},
 		{two, []string{"Names"}, "say whose sheet it is"},
 		{one, []string{"hosts=Servers"}, "needs --hosts FILE"},
-		{one, []string{"Companies", "Others"}, `that is "Companies" already`},
+		{one, []string{"Companies", "Others", "Companies"}, "map[domains:[Companies Others]] <nil>"},
 	} {
 		o := &tableImport{source: c.tables, sheets: c.sheets}
 		err := o.chooseSheets()
