@@ -18,6 +18,15 @@ func (f dueFloors) lower(k key) {
 	}
 }
 
+// lowerFor notes that staged writes are discarded, so that the rows which they deleted are back.
+func (f dueFloors) lowerFor(discarded []stagedWrite) {
+	for i := range discarded {
+		if k := discarded[i].key; isDueTable(table(k[0])) {
+			f.lower(key(k))
+		}
+	}
+}
+
 // floor returns where to begin to look in the table, nil for its begin.
 func (tx *ReadTx) floor(t table) key {
 	if tx.cache == nil {
@@ -26,10 +35,9 @@ func (tx *ReadTx) floor(t table) key {
 	return tx.cache.floors[t]
 }
 
-// raiseFloor notes the first row of the table. While a command has staged writes, which may be
-// dropped, it does nothing.
+// raiseFloor notes the first row of the table.
 func (tx *ReadTx) raiseFloor(t table, first key) {
-	if tx.cache != nil && len(tx.staged.writes) == 0 {
+	if tx.cache != nil {
 		tx.cache.floors[t] = first
 	}
 }

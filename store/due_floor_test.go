@@ -45,6 +45,13 @@ func TestDueItemsAreFoundWhereverTheyCome(t *testing.T) {
 						tx.PutDomain(old, next)
 					}
 					staged[n] = next
+					if next != nil && random.IntN(3) == 0 {
+						_ = tx.Try(func() error {
+							tx.DeleteDomain(next)
+							compareDue(t, tx)
+							return errUndone
+						})
+					}
 				}
 				compareDue(t, tx)
 				if random.IntN(4) == 0 {

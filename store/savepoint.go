@@ -20,6 +20,8 @@ func (tx *Tx) Try(part func() error) error {
 	if err == nil {
 		return nil
 	}
+	tx.cache.floors.lowerFor(replaced)
+	tx.cache.floors.lowerFor(s.writes[writes:])
 	for _, w := range slices.Backward(replaced) {
 		*s.find([]byte(w.key)) = w
 	}

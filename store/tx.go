@@ -285,6 +285,7 @@ func newTx(db source, hash StateHash, m *txCache, requests *requestIndex) *Tx {
 
 // release leaves the transaction's buffers to the next one.
 func (tx *Tx) release() {
+	tx.cache.floors.lowerFor(tx.staged.writes)
 	tx.staged.clear()
 	clear(tx.results)
 	tx.cache.spareStaged, tx.cache.spareResults = tx.staged, tx.results[:0]
@@ -320,11 +321,16 @@ func (tx *Tx) Keep() {
 		tx.cache.put(&tx.staged.writes[i])
 	}
 	tx.cache.packed.keep()
-	tx.Drop()
+	tx.endCommand()
 }
 
 // Drop forgets what the current command staged.
 func (tx *Tx) Drop() {
+	tx.cache.floors.lowerFor(tx.staged.writes)
+	tx.endCommand()
+}
+
+func (tx *Tx) endCommand() {
 	tx.staged.clear()
 	tx.leftContacts = tx.leftContacts[:0]
 	tx.cache.packed.drop()
