@@ -107,12 +107,23 @@ func (n *Node) openTerm(r *raft.Raft) bool {
 		n.cfg.Logger.Error("encode the first entry of a term", "error", err)
 		return false
 	}
+	n.opening.Lock()
+	defer n.opening.Unlock()
+	select {
+	case <-n.stopping:
+		return true
+	default:
+	}
 	future := r.Apply(data, enqueueTimeout)
 	done := make(chan error, 1)
 	go func() { done <- future.Error() }() // answered when the term opens or leadership ends
 	select {
 	case err = <-done:
 	case <-n.stopping:
+		select {
+		case <-done:
+		case <-time.After(drainTimeout):
+		}
 		return true
 	}
 	if err != nil {

@@ -72,8 +72,11 @@ type Node struct {
 	failure  error
 
 	// stopping is closed when the node begins to stop, for whatever reason.
-	stopping     chan struct{}
-	stopOnce     sync.Once
+	stopping chan struct{}
+	stopOnce sync.Once
+	// opening is held while the first entry of a term is under way. raft never answers an entry
+	// that is in its queues when it shuts down.
+	opening      sync.Mutex
 	stopBackward context.CancelFunc
 }
 
@@ -235,7 +238,9 @@ func (n *Node) handOver(r *raft.Raft) {
 func (n *Node) stop(r *raft.Raft, transport *peerTransport, workers *sync.WaitGroup) error {
 	n.beginStop()
 	n.batcher.drain(drainTimeout)
+	n.opening.Lock()
 	shutdown := r.Shutdown()
+	n.opening.Unlock()
 	err := transport.Close() // cuts exchanges short that raft would wait for
 	transport.CloseStreams()
 	done := make(chan error, 1)
