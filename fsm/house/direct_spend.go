@@ -9,9 +9,13 @@ import (
 	"cadastre/store"
 )
 
-// maxOpenRequests bounds the open requests, the oldest first, among which a customer's money is shared out.
-// So many requests hold 50 000 names that are due together.
-const maxOpenRequests = 1000
+const (
+	// maxOpenRequests bounds the requests of one kind that are read for a customer.
+	maxOpenRequests = 1000
+	// maxSharingRequests bounds the open requests, the oldest first, among which a customer's money is shared out.
+	// Each deleted name has a request of its own, and each request beyond the bound is settled by itself.
+	maxSharingRequests = 10_000
+)
 
 // line is an item that can be bought, with what the customer's money does for the item.
 type line struct {
@@ -208,7 +212,11 @@ func priceOf(lines []*line) (sum money.Amount) {
 // requestsOfAccount returns the open requests of the account from which p is paid. The result always has p itself,
 // instead of a stored copy.
 func requestsOfAccount(tx *store.ReadTx, p *registry.PaymentRequest) []*registry.PaymentRequest {
-	all := tx.PaymentRequestsIf(store.OpenRequestsOfCustomer(p.CustomerNumber), maxOpenRequests, inCurrencyOf(p))
+	limit := maxSharingRequests
+	if tx.FeatureLevel() < registry.LevelLapsesTogether {
+		limit = maxOpenRequests
+	}
+	all := tx.PaymentRequestsIf(store.OpenRequestsOfCustomer(p.CustomerNumber), limit, inCurrencyOf(p))
 	if at := slices.IndexFunc(all, hasReference(p.Reference)); at >= 0 {
 		all[at] = p
 		return all

@@ -35,7 +35,7 @@ func TestWorkOfADayGrowsNoFasterThanTheNames(t *testing.T) {
 	for n, day := range days {
 		t.Logf("%s: %d rows for %d names, and %d for %d", day, ofFew[n], few, ofMany[n], many)
 		// Work that grows with the square would be at least three times as much for each name.
-		if ofMany[n]*uint64(few) > 2*ofFew[n]*uint64(many) {
+		if 3*ofMany[n]*uint64(few) > 4*ofFew[n]*uint64(many) {
 			t.Errorf("%s: the work grows faster than the names", day)
 		}
 	}
