@@ -133,6 +133,9 @@ func (s *Summary) Text(report string) string {
 			zones = append(zones, fmt.Sprintf("%s with serial %d", z.TLD, z.Serial))
 		}
 		fmt.Fprintf(&b, "Differences to the zone of %s: %d\n", strings.Join(zones, ", of "), s.Zone.Differences)
+		if s.Domains.Refused > 0 && s.Zone == s.ZoneFile {
+			b.WriteString("  This does not count the records of the refused domains.\n")
+		}
 	}
 	b.WriteString(s.notesText(report))
 	if len(s.NotHeld) > 0 {

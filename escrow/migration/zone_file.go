@@ -328,12 +328,14 @@ func (m *importer) nameFromZone(inZone *record) *record {
 	s := m.delegations.source
 	if s == nil {
 		if m.missingLevels[registry.DomainName(r.GetKey())] {
-			r.problem = "the table of domains has names below it: create " + r.GetKey() + " as a TLD first"
+			r.problem = "the table of domains has names below it: create " + r.GetKey() + " as a TLD first, or correct those names under [values.name]"
 			return r
 		}
 		r.problem = "the zone file has it, and the table of domains does not: add its row"
 		if level := registry.DomainName(r.GetKey()).Parent(); m.TLDs[level] == nil {
 			r.problem += ", and create " + string(level) + " as a TLD first"
+		} else {
+			r.problem += ", or bring it in without a holder afterwards, with cadastre import zone"
 		}
 		return r
 	}
