@@ -193,7 +193,7 @@ func (s *Service) KeyRoll(ctx context.Context, req *clusterpb.KeyRollRequest) (*
 		}
 		k.Emergency = req.GetEmergency()
 		zone.Keys = append(slices.DeleteFunc(zone.Keys, func(o registry.ZoneKey) bool {
-			return o.ID == k.ID || next.GivesUp != nil && o.ID == next.GivesUp.ID
+			return o.ID == k.ID || (next.GivesUp != nil && o.ID == next.GivesUp.ID)
 		}), *k)
 		out.Keys = append(out.Keys, keyMessage(zone.TLD, k))
 	}

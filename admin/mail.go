@@ -43,7 +43,7 @@ func (s *Service) MailSettings(ctx context.Context, req *clusterpb.MailSettingsR
 	}
 	out := &clusterpb.MailSettingsResponse{}
 	err = s.ReadNewest(ctx, func(tx *store.ReadTx) error {
-		if kind != registry.ToRegistrar && kind != registry.ToStaff || !mail.RecipientExists(tx, to) {
+		if (kind != registry.ToRegistrar && kind != registry.ToStaff) || !mail.RecipientExists(tx, to) {
 			return cluster.Refuse(registry.CodeObjectDoesNotExist, "recipient", string(to), "there is no such registrar or member of staff")
 		}
 		settings := tx.MailSettings(to)

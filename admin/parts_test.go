@@ -247,7 +247,7 @@ func TestStoryNoListHasToFitOneMessage(t *testing.T) {
 				rows += answer.Get(m.Output().Fields().ByName(want.field)).List().Len()
 			}
 		}
-		if rows != want.rows || bytes <= cluster.MaxMessageBytes && !want.isPaged {
+		if rows != want.rows || (bytes <= cluster.MaxMessageBytes && !want.isPaged) {
 			t.Errorf("%s: %d rows in %d bytes, want %d rows in more than one message", m.Name(), rows, bytes, want.rows)
 		}
 	}

@@ -21,7 +21,7 @@ func (s *Service) completePerson(ctx context.Context, set *fsmpb.PersonSet, keep
 	whole := &clusterpb.Person{Name: set.GetName(), Registrar: set.GetRegistrar()}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		old, found := tx.Person(registry.RegistrarID(set.GetRegistrar()), set.GetName())
-		if own := cluster.CallerPerson(ctx); !found || own != nil && own.Registrar != old.Registrar {
+		if own := cluster.CallerPerson(ctx); !found || (own != nil && own.Registrar != old.Registrar) {
 			return nil
 		}
 		isRevoked := tx.LoginsOf(old.Registrar, old.Name).IsRevoked

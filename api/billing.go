@@ -174,7 +174,7 @@ func (c *call) invoicePage(id registry.RegistrarID, in *listAllInvoicesInput) (*
 			return notFound("registrar", string(id))
 		}
 		tx.InvoicesBefore(id, cmp.Or(before, 1<<63), func(i *store.Invoice) bool {
-			return c.ctx.Err() == nil && (in.Month != "" && in.Month != i.Month.String() || page.add(i.Sequence, invoice.Summary(i)))
+			return c.ctx.Err() == nil && ((in.Month != "" && in.Month != i.Month.String()) || page.add(i.Sequence, invoice.Summary(i)))
 		})
 		return c.ctx.Err()
 	})

@@ -166,7 +166,7 @@ type actOnCaseInput struct {
 func actOnCase(c *call, in *actOnCaseInput) (*Outcome, error) {
 	act := &fsmpb.CaseAct{Id: in.ID, Lock: in.Action == "lock", Hold: in.Action == "hold", Renew: in.Action == "renew"}
 	switch isRedirect := in.Action == "redirect"; {
-	case isRedirect != (len(in.NameServers) > 0) || !isRedirect && len(in.DS) > 0:
+	case isRedirect != (len(in.NameServers) > 0) || (!isRedirect && len(in.DS) > 0):
 		return nil, invalid("name_servers", "a redirect needs name_servers, and only a redirect takes name_servers and ds")
 	case isRedirect:
 		act.Redirect = &fsmpb.NameServerSet{Names: texts(in.NameServers)}

@@ -87,7 +87,7 @@ func (d *description) faults(schema map[string]any, value any, where string) (fo
 	case string:
 		values, isEnum := schema["enum"].([]any)
 		_, notTime := time.Parse(time.RFC3339, value)
-		if kind = "string"; isEnum && !slices.Contains(values, any(value)) || schema["format"] == "date-time" && notTime != nil {
+		if kind = "string"; (isEnum && !slices.Contains(values, any(value))) || (schema["format"] == "date-time" && notTime != nil) {
 			found = append(found, fmt.Sprintf("%s is %q", where, value))
 		}
 	case []any:

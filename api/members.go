@@ -90,7 +90,7 @@ func (m *member) rules() rules {
 		pattern: m.Tag.Get("pattern"), limit: limit, itemLimit: itemLimit, hasLines: m.Tag.Get("lines") != "",
 		// A query parameter must not be empty, because an empty filter would select everything. The
 		// exception is the cursor, which is empty for the first page.
-		needsValue: m.isRequired || m.place == inQuery && m.name != "after",
+		needsValue: m.isRequired || (m.place == inQuery && m.name != "after"),
 	}
 }
 

@@ -37,7 +37,7 @@ func pageOfNames[T any](c *call, in namePaging, name func(T) string, read func(p
 		return nil, invalid("language", "a language needs sort=written")
 	case !isWritten && !isWrittenCursor:
 		return read(in.paging)
-	case err != nil || key != "" && isWritten != isWrittenCursor:
+	case err != nil || (key != "" && isWritten != isWrittenCursor):
 		return nil, errCursor()
 	case !c.server.sorts.Take(c.person.Registrar):
 		return nil, tooMany("this node is sorting as many lists as it can for you")

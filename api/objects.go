@@ -193,7 +193,7 @@ func (c *call) readObject(kind registry.ObjectKind, key string, find func(*store
 			}
 		}
 		found := find(tx, look)
-		if found == nil || !c.isStaff() && found.Sponsor != string(c.person.Registrar) {
+		if found == nil || (!c.isStaff() && found.Sponsor != string(c.person.Registrar)) {
 			return notFound(kind.String(), key)
 		}
 		c.version = versionOf(tx, registry.ROID(found.ROID))

@@ -122,7 +122,7 @@ func updateContact(c *call, in *updateContactInput) (*Outcome, error) {
 		})}
 	}
 	extensions := in.extensions("update")
-	if err != nil || update.Chg == nil && len(update.Add)+len(update.Rem)+len(extensions) == 0 {
+	if err != nil || (update.Chg == nil && len(update.Add)+len(update.Rem)+len(extensions) == 0) {
 		return unchanged(), err
 	}
 	outcome, err := c.order(in.ordered, update, extensions...)

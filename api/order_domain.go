@@ -161,7 +161,7 @@ func updateDomain(c *call, in *updateDomainInput) (*Outcome, error) {
 		if err := in.replace(&want, d.Name, tld); err != nil {
 			return err
 		}
-		if err := keepOwnDelegation(d, &want); err != nil || registrant == d.Registrant && want.Equal(orders.PartsOf(d)) {
+		if err := keepOwnDelegation(d, &want); err != nil || (registrant == d.Registrant && want.Equal(orders.PartsOf(d))) {
 			return err
 		}
 		newHosts, _ = orders.MissingHosts(tx, tld, want[orders.Servers])

@@ -37,7 +37,7 @@ func (c *call) keepAnswer(output any, failure error) (any, error) {
 		return nil, err
 	case first.GetRequestDigest() != c.requestID.GetDigest():
 		return nil, c.errKeyUsed()
-	case first.GetIsKeptAnswer() || c.answersWithOutcome() && (failure == nil || isSuccess(first)):
+	case first.GetIsKeptAnswer() || (c.answersWithOutcome() && (failure == nil || isSuccess(first))):
 		return c.repeat(first)
 	default:
 		return output, failure

@@ -292,7 +292,7 @@ func (s *site) checkIsolation(manager, scoped *client) {
 		}
 		for _, c := range []*client{manager, scoped} {
 			a := c.call(request, right.body)
-			if isPublic := c == manager && strings.HasSuffix(request, "/availability"); a.StatusCode < 400 && !isPublic || bytes.Contains(a.raw, []byte("Jane")) {
+			if isPublic := c == manager && strings.HasSuffix(request, "/availability"); (a.StatusCode < 400 && !isPublic) || bytes.Contains(a.raw, []byte("Jane")) {
 				s.t.Errorf("%s: %d %s", request, a.StatusCode, a.raw)
 			}
 		}

@@ -104,7 +104,7 @@ func upperFirst(name string) string {
 // it.
 func (s *schemas) reference(name string, t reflect.Type, isInput bool) object {
 	switch known := s.types[name]; {
-	case name == "" || known != nil && known != t:
+	case name == "" || (known != nil && known != t):
 		s.err = fmt.Errorf("the types %v and %v need names of their own for the OpenAPI file", known, t)
 	case known == nil:
 		s.types[name] = t

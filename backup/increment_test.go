@@ -148,7 +148,7 @@ func TestEachDayRestoresByItself(t *testing.T) {
 		if info.Increment.QuickBackups != day%7 {
 			t.Errorf("day %d has quick backup %d: %v", day, info.Increment.QuickBackups, b.unknown)
 		}
-		if len(info.Files) != day%maxParts+1 || day%maxParts > 0 && info.Increment.WrittenBytes > info.Files[0].Bytes/50 {
+		if len(info.Files) != day%maxParts+1 || (day%maxParts > 0 && info.Increment.WrittenBytes > info.Files[0].Bytes/50) {
 			t.Errorf("day %d: %d parts, of which the first has %d bytes and the last %d", day, len(info.Files), info.Files[0].Bytes, info.Increment.WrittenBytes)
 		}
 	}

@@ -100,7 +100,7 @@ func (c *KeyReplicator) missingWithout(ctx context.Context, node *registry.Node)
 	mayHaveAll := askErr != nil && node.Role == registry.RoleVoter
 	holders, _ := c.AskHolders(ctx, &now, staying)
 	for _, k := range now.keys {
-		if k.State == registry.KeyRemoved || k.State == registry.KeyRetiring || !mayHaveAll && !slices.Contains(own, k.ID) || len(holders[k.ID]) > len(staying)/2 {
+		if k.State == registry.KeyRemoved || k.State == registry.KeyRetiring || (!mayHaveAll && !slices.Contains(own, k.ID)) || len(holders[k.ID]) > len(staying)/2 {
 			continue
 		}
 		missing = append(missing, fmt.Sprintf("key %d of %s would be on %d of %d voters", k.Tag, k.TLD, len(holders[k.ID]), len(staying)))

@@ -64,7 +64,7 @@ func (p *placement) get() PlacementSettings {
 	defer p.mu.Unlock()
 	settings := p.settings
 	settings.MoveAfter = cmp.Or(settings.MoveAfter, DefaultMoveAfter)
-	settings.Stay = settings.Stay || !p.chosenAt.IsZero() && time.Since(p.chosenAt) < chosenFor
+	settings.Stay = settings.Stay || (!p.chosenAt.IsZero() && time.Since(p.chosenAt) < chosenFor)
 	return settings
 }
 

@@ -183,7 +183,7 @@ func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 			number, _ := strconv.ParseUint(req.value("row"), 10, 63) // a parse error gives a number that no row has
 			err = req.view(func(tx *store.ReadTx) error {
 				row, found := tx.LedgerRow(number)
-				if account := store.RegistrarAccount(r.ID); !found || row.From != account && row.To != account || !row.IsReversible() {
+				if account := store.RegistrarAccount(r.ID); !found || (row.From != account && row.To != account) || !row.IsReversible() {
 					return invalid("row", "The account has no payment, fee or credit with this number")
 				}
 				what, _ := ledgerKindNames(row.Kind)

@@ -177,8 +177,8 @@ func (req *request) searchLedger(a *ledger.Account, after string, yield func(row
 	number, _ := strconv.ParseUint(search, 10, 64) // 0 for a name
 	return req.view(func(tx *store.ReadTx) (stop error) {
 		a.Before(tx, before, only, func(e *report.Entry) bool {
-			matches := prefix.Matches(e.Object) || strings.EqualFold(e.Reference, search) || number > 0 && (e.Number == number || e.Undoes == number)
-			if e.Number <= span.After || matches && (kind == "" || kind == e.Kind.String()) && !yield(entryRow(req.zone, e, isLinked && req.seesChargedName(tx, e))) {
+			matches := prefix.Matches(e.Object) || strings.EqualFold(e.Reference, search) || (number > 0 && (e.Number == number || e.Undoes == number))
+			if e.Number <= span.After || (matches && (kind == "" || kind == e.Kind.String()) && !yield(entryRow(req.zone, e, isLinked && req.seesChargedName(tx, e)))) {
 				return false
 			}
 			if read++; read == maxAccountScan {

@@ -114,7 +114,7 @@ func listProposals(req *request) (*list, error) {
 func beginsAny(search string, texts ...string) bool {
 	begins := func(s string) bool { return len(s) >= len(search) && strings.EqualFold(s[:len(search)], search) }
 	return slices.ContainsFunc(texts, func(s string) bool {
-		return begins(s) || strings.Contains(s, idn.Prefix) && strings.HasPrefix(idn.DisplayText(s), idn.MapTyped(search))
+		return begins(s) || (strings.Contains(s, idn.Prefix) && strings.HasPrefix(idn.DisplayText(s), idn.MapTyped(search)))
 	})
 }
 

@@ -209,7 +209,7 @@ func (a *auditReader) sees(c *store.Change, isActorRequested bool) bool {
 		return true
 	}
 	isOwn := c.Actor == string(w.Registrar) && fsmpb.ActorKind(c.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR
-	isInformed := w.has(registry.ManagerRole) || isOwn && c.Person == w.Name
+	isInformed := w.has(registry.ManagerRole) || (isOwn && c.Person == w.Name)
 	switch {
 	case c.Kind == registry.KindTLD:
 		return w.isStaff() && w.seesTLD(registry.DomainName(c.Key))
@@ -223,7 +223,7 @@ func (a *auditReader) sees(c *store.Change, isActorRequested bool) bool {
 		return isInformed && (isOwn || c.Employer == w.Registrar)
 	case !c.Deleted && w.seesRecord(newRecord(c.Content)):
 		return true
-	case c.IsFirst || c.Kind == 0 || !c.Deleted && !describeCause(&c.Cause).Has(core.MayChangeSponsor):
+	case c.IsFirst || c.Kind == 0 || (!c.Deleted && !describeCause(&c.Cause).Has(core.MayChangeSponsor)):
 		return false
 	default:
 		return w.seesRecord(newRecord(history.Before(a.tx, c.ROID, c.Index, c.InEntry)))

@@ -323,7 +323,7 @@ func (req *request) planDecisions(verb, registrar string) (*plan, error) {
 			}
 			d := decisionDifference(payment, registrar)
 			switch {
-			case payment.State == string(store.BankBooked) || registrar == "" && payment.State == string(store.BankDismissed):
+			case payment.State == string(store.BankBooked) || (registrar == "" && payment.State == string(store.BankDismissed)):
 				d.Problem = "It is already " + payment.Outcome()
 			case registrar != "" && len(payment.Proposed) > 0:
 				d.Problem = "It quotes several customers: choose Divide in the list"

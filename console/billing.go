@@ -50,7 +50,7 @@ func billingRoutes() []route {
 // countBillingWaits returns 1 while a month's closing, or the invoicing after a restore, waits for
 // a bookkeeper, and otherwise 0.
 func countBillingWaits(_ *request, tx *store.ReadTx) int {
-	if books := tx.Books(); books.AwaitsResume() || books.Closing != nil && books.Closing.WaitsFor != "" {
+	if books := tx.Books(); books.AwaitsResume() || (books.Closing != nil && books.Closing.WaitsFor != "") {
 		return 1
 	}
 	return 0

@@ -54,7 +54,7 @@ func (c *clusterState) events() []clusterEvent {
 // sidebarEvents keeps the latest events, and older ones that explain the plots.
 func sidebarEvents(events []clusterEvent) (rail []clusterEvent) {
 	for i, e := range events {
-		if i < sidebarEventCount || e.Letter != "" && len(rail) < 2*sidebarEventCount {
+		if i < sidebarEventCount || (e.Letter != "" && len(rail) < 2*sidebarEventCount) {
 			rail = append(rail, e)
 		}
 	}

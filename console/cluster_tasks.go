@@ -28,7 +28,7 @@ func findingTasks(req *request, findings []health.Finding) (tasks []task) {
 		c := task{Text: findingMessage(&f), Link: mendingPage(&f)}
 		c.Class = map[string]string{health.Now: "stop", health.Soon: "warn", health.Note: "wait"}[f.Urgency]
 		switch {
-		case c.Link.URL == "" || f.Topic == health.TopicVoters && f.Urgency == health.Now:
+		case c.Link.URL == "" || (f.Topic == health.TopicVoters && f.Urgency == health.Now):
 			c.Link = link{}
 			c.Advice = f.Command
 		case !req.may(c.Link.URL):

@@ -68,7 +68,7 @@ func failingDelegations(req *request) (*list, error) {
 			tx.EachFailing(sponsor, registry.RegistrarID(afterSponsor), registry.DomainName(afterName), func(f *registry.FailingDelegation) bool {
 				tld := f.Name.Parent()
 				wanted := req.value("tld")
-				return !slices.Contains(tested, tld) || wanted != "" && wanted != string(tld) || !req.matchesPrefix(string(f.Name)) || yield(req.failingRow(f))
+				return !slices.Contains(tested, tld) || (wanted != "" && wanted != string(tld)) || !req.matchesPrefix(string(f.Name)) || yield(req.failingRow(f))
 			})
 			return nil
 		})

@@ -176,7 +176,7 @@ func (req *request) whileLoggedIn(answer func(*request) error) error {
 	check := func() (err error) {
 		now := &request{server: admitted.server, r: admitted.r, ctx: admitted.ctx, isReadOnly: admitted.isReadOnly}
 		defer now.server.cfg.Panics.Catch(&err, "route", now.r.Pattern)
-		if err := now.identify(); err != nil || now.viewer != nil && now.KeepsRightsOf(&person) {
+		if err := now.identify(); err != nil || (now.viewer != nil && now.KeepsRightsOf(&person)) {
 			return err
 		}
 		return unproven("Your login has ended, or your roles have changed")

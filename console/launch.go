@@ -130,9 +130,9 @@ func (req *request) eachApplication(tx *store.ReadTx, after string, yield func(r
 	for _, names := range prefix.Ranges() {
 		filter.Prefix = string(names)
 		for a := range req.visibleIn(tx).LaunchApplications(filter) {
-			hasStatus := status == "all" || status == a.Status.String() || status == "" && !a.Status.IsFinal()
+			hasStatus := status == "all" || status == a.Status.String() || (status == "" && !a.Status.IsFinal())
 			isRequested := hasStatus && prefix.Matches(string(a.Domain.Name))
-			if isRequested && !yield(req.applicationRow(a)) || !isRequested && !filter.Passing(a.ID) {
+			if (isRequested && !yield(req.applicationRow(a))) || (!isRequested && !filter.Passing(a.ID)) {
 				return stop
 			}
 		}

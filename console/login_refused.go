@@ -34,7 +34,7 @@ func loginMethodText(method registry.LoginWay) string {
 // cluster or the provider did not answer.
 func (req *request) recordRefusal(method registry.LoginWay, open *fsmpb.SessionOpen, cause error) {
 	refused, isRefusal := errors.AsType[*registry.Error](cause)
-	if !isRefusal || refused.Code != registry.CodeAuthentication && refused.Code != registry.CodeAuthorization {
+	if !isRefusal || (refused.Code != registry.CodeAuthentication && refused.Code != registry.CodeAuthorization) {
 		return
 	}
 	s, client := req.server, webserver.ClientAddr(req.r.RemoteAddr)

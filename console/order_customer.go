@@ -82,7 +82,7 @@ func composeForCustomer(o *ordering, i *orderItem) error {
 	holder := o.value("registrant")
 	fields := o.newCustomerFields()
 	isThin := i.tld.Policy.DataModel == registry.DataModelThin ||
-		slices.Contains(o.registrar.ThinTLDs, i.tld.Name) && i.tld.Policy.DataModel == registry.DataModelPerRegistrar
+		(slices.Contains(o.registrar.ThinTLDs, i.tld.Name) && i.tld.Policy.DataModel == registry.DataModelPerRegistrar)
 	isEntered := slices.ContainsFunc(fields, func(f field) bool { return o.value(f.Name) != "" })
 	switch {
 	case isThin && (isEntered || holder != ""):

@@ -65,7 +65,7 @@ func composeTransferRequest(o *ordering, i *orderItem) error {
 
 func composeTransferAnswer(o *ordering, i *orderItem) error {
 	t, op := i.transfer, eppxml.TransferOp(o.verb)
-	if !t.IsPending() || op == eppxml.TransferCancel && t.Requester != o.registrar.ID {
+	if !t.IsPending() || (op == eppxml.TransferCancel && t.Requester != o.registrar.ID) {
 		i.problem = "No such transfer waits"
 		return nil
 	}

@@ -247,7 +247,7 @@ func (p *recordPage) addLocks() {
 		by := cell{Text: "long ago", Class: "soft"}
 		reason := cell{Text: "not said", Class: "soft"}
 		isOrdered := p.r.Domain != nil && hasOnlyRegistryLock(p.r.Domain)
-		if registry.IsServerStatus(p.r.Kind, status) && !isOrdered || status == registry.StatusClientHold {
+		if (registry.IsServerStatus(p.r.Kind, status) && !isOrdered) || status == registry.StatusClientHold {
 			effect.Class += " stop"
 		}
 		if set := p.since(func(r *record) bool { return r.Statuses.Has(status) }); set != nil {
@@ -278,7 +278,7 @@ func linkCell(l link) cell { return cell{Text: l.Text, URL: l.URL} }
 
 func (p *recordPage) caseBehind(status registry.Status) *visible.Case {
 	for _, c := range p.cases {
-		if c.Locks && registry.CaseLocks().Has(status) || c.Holds && status == registry.StatusServerHold {
+		if (c.Locks && registry.CaseLocks().Has(status)) || (c.Holds && status == registry.StatusServerHold) {
 			return c
 		}
 	}

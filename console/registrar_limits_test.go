@@ -85,7 +85,7 @@ func TestStoryRegistryStopsPeopleAtEveryDoor(t *testing.T) {
 		}
 		for _, line := range []string{"domain list", "registrar ledger registrar-a"} {
 			out, err := s.Run(t.Context(), append(strings.Fields(line), "--addr", s.info.Nodes[0].Admin, "--ca", s.info.CA, "--cert", files.Certificate, "--key", files.Key)...)
-			if strings.Contains(out, "meadow.example") != mayRead || err != nil && !strings.Contains(err.Error(), "the registrar is disabled") {
+			if strings.Contains(out, "meadow.example") != mayRead || (err != nil && !strings.Contains(err.Error(), "the registrar is disabled")) {
 				t.Errorf("%s, %s: %s, %v", state, line, out, err)
 			}
 		}

@@ -61,7 +61,7 @@ func (req *request) eachDue(after string, until time.Time, fn func(*store.ReadTx
 				return true
 			}
 			p.passed++
-			if d, found := tx.Domain(name); at.After(until) || found && !fn(tx, d, p) {
+			if d, found := tx.Domain(name); at.After(until) || (found && !fn(tx, d, p)) {
 				return false
 			}
 			if read++; read == maxDueScan {

@@ -114,7 +114,7 @@ func ownAddress(address string) string {
 // content. name may be any text, since unsafe characters are replaced.
 func (req *request) download(name, contentType string) io.Writer {
 	name = strings.Map(func(r rune) rune {
-		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '_' {
+		if (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z') || (r >= '0' && r <= '9') || r == '.' || r == '_' {
 			return r
 		}
 		return '-'

@@ -57,7 +57,7 @@ func (req *request) requireSameViewer() error {
 	}
 	before := req.viewer
 	req.viewer = nil
-	if err := req.identify(); err != nil || req.viewer != nil && req.is(before.Registrar, before.Name) {
+	if err := req.identify(); err != nil || (req.viewer != nil && req.is(before.Registrar, before.Name)) {
 		return err
 	}
 	return unproven("Not done: your login has ended")

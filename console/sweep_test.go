@@ -95,7 +95,7 @@ func crawl(t *testing.T, c *client, person string, from ...string) (views []view
 		address, err := url.Parse(queue[0])
 		must(t, err)
 		_, route := routes.Handler(&http.Request{URL: address})
-		if seen[queue[0]] || route != "" && count[route] == pagesOfRoute {
+		if seen[queue[0]] || (route != "" && count[route] == pagesOfRoute) {
 			continue
 		}
 		seen[queue[0]] = true
@@ -108,7 +108,7 @@ func crawl(t *testing.T, c *client, person string, from ...string) (views []view
 		views = append(views, view{person, route, p})
 		for n := range p.root.Descendants() {
 			target := attribute(n, "formaction")
-			if n.Data == "a" || n.Data == "form" && attribute(n, "method") != "post" {
+			if n.Data == "a" || (n.Data == "form" && attribute(n, "method") != "post") {
 				target = attribute(n, "href") + attribute(n, "action")
 			}
 			if link := p.resolve(target); target != "" && link.Host == p.URL.Host && !strings.HasPrefix(link.Path, "/login") {
@@ -169,7 +169,7 @@ func TestStoryEveryPage(t *testing.T) {
 	})
 	t.Run("two in a browser", func(t *testing.T) {
 		checkInBrowser(t, s, slices.DeleteFunc(views, func(v view) bool {
-			return v.person != "operator" || v.route != "/cluster" && v.route != "/domains/{name}"
+			return v.person != "operator" || (v.route != "/cluster" && v.route != "/domains/{name}")
 		}))
 	})
 	t.Run("hides what is another's", func(t *testing.T) { checkIsolation(t, s) })

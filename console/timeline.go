@@ -40,7 +40,7 @@ type moment struct {
 }
 
 func (m *moment) fits(tab string) bool {
-	return tab == "" || tab == "money" && m.hasMoney || tab == "registrar" && m.isOfRegistrar || tab == "registry" && !m.isOfRegistrar
+	return tab == "" || (tab == "money" && m.hasMoney) || (tab == "registrar" && m.isOfRegistrar) || (tab == "registry" && !m.isOfRegistrar)
 }
 
 func (p *recordPage) addTimeline() error {

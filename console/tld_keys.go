@@ -149,7 +149,7 @@ func (req *request) newZoneKeyView(tld *registry.TLD, k *clusterpb.ZoneKey, isFo
 	view := zoneKeyView{ZoneKey: k, Kind: registry.KeyRole(k.GetRole()), IsWanted: isForParent && (state == registry.KeyReady || k.GetWaitsFor() == ""),
 		Since: timeOfMs(k.GetStateAtMs()), Until: timeOfMs(k.GetWaitsUntilMs()), Seen: timeOfMs(k.GetDsSeenAtMs())}
 	for s := registry.KeyStandby; s <= registry.KeyRemoved && state != registry.KeyForeign; s++ {
-		if isRare := s == registry.KeySigning || s == registry.KeyWithdrawn || s == registry.KeyReady && !view.Kind.IsEntryPoint(); s == state || !isRare {
+		if isRare := s == registry.KeySigning || s == registry.KeyWithdrawn || (s == registry.KeyReady && !view.Kind.IsEntryPoint()); s == state || !isRare {
 			view.Line = append(view.Line, link{Text: upperFirst(s.String()), Main: s == state})
 		}
 	}

@@ -155,7 +155,7 @@ func (req *request) parseToken() (t *registry.AllocationToken, err error) {
 	}
 	percent, err := strconv.ParseUint(cmp.Or(req.value("discount"), "0"), 10, 32)
 	t.DiscountPercent = uint32(percent)
-	if err != nil || percent > 100 || percent > 0 && t.HasPrice {
+	if err != nil || percent > 100 || (percent > 0 && t.HasPrice) {
 		return nil, invalid("discount", "A discount is a whole number up to 100, in the place of a price")
 	}
 	if t.ValidFrom, err = req.typedZone.parse("from", req.value("from")); err != nil {

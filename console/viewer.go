@@ -23,9 +23,9 @@ func (w *viewer) isStaff() bool { return w.Registrar == "" }
 // has reports whether the viewer has the role, or one that includes it.
 func (w *viewer) has(role registry.PersonRole) bool {
 	if w.isStaff() {
-		return role == registry.ViewerRole && !w.IsOutsider() || w.Has(role)
+		return (role == registry.ViewerRole && !w.IsOutsider()) || w.Has(role)
 	}
-	return w.Has(role) || w.Has(registry.ManagerRole) && slices.Contains(registry.RegistrarRoles(), role)
+	return w.Has(role) || (w.Has(registry.ManagerRole) && slices.Contains(registry.RegistrarRoles(), role))
 }
 
 // seesTLD reports whether the viewer's roles hold for the TLD.

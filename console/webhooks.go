@@ -240,7 +240,7 @@ func changeWebhook(req *request, w *registry.Webhook) *change {
 	return &change{Head: head{Title: "Change the webhook " + w.Name}, Fields: fields, Plan: func() (*plan, error) {
 		p, set, flags, err := req.planWebhook(w)
 		is := cmp.Or(req.value("switch"), was)
-		if err != nil || is != "on" && is != "off" {
+		if err != nil || (is != "on" && is != "off") {
 			return nil, cmp.Or(err, invalid("switch", "Choose whether deliveries are on or off"))
 		}
 		set.Off, set.After = new(is == "off"), req.value("after")

@@ -68,7 +68,7 @@ func TestDelegationIsTestedBeforeAChange(t *testing.T) {
 	step := func(c *client, body, code string, isTested bool, fault string) {
 		t.Helper()
 		answer := exchange(c, []byte(commandFrame(body, 1)))
-		if !strings.Contains(answer, `code="`+code+`"`) || (prober.tests.Swap(0) > 0) != isTested || code == "2306" && !strings.Contains(answer, "["+fault+"] ") {
+		if !strings.Contains(answer, `code="`+code+`"`) || (prober.tests.Swap(0) > 0) != isTested || (code == "2306" && !strings.Contains(answer, "["+fault+"] ")) {
 			t.Fatalf("%s\nwant %s, tested: %v, %s\n%s", body, code, isTested, fault, answer)
 		}
 		poll := eppxml.AppendCommand(nil, &eppxml.Command{Body: &eppxml.Poll{Op: eppxml.PollRequest}})

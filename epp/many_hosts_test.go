@@ -24,7 +24,7 @@ func TestInfoListsAllHosts(t *testing.T) {
 		t.Helper()
 		a.send(eppxml.AppendCommand(nil, &eppxml.Command{Body: &eppxml.DomainInfo{Name: "hoster.example", Hosts: eppxml.HostsAll}}))
 		text := string(a.read())
-		if got := strings.Count(text, "<domain:host>"); isAll && got != want || !isAll && got >= want {
+		if got := strings.Count(text, "<domain:host>"); (isAll && got != want) || (!isAll && got >= want) {
 			t.Errorf("%d of %d hosts are in the answer", got, want)
 		}
 		if said := strings.Contains(text, "more subordinate hosts than an answer has room for"); said == isAll {

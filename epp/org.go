@@ -176,7 +176,7 @@ func orgStatuses(explicit registry.Statuses, linked bool) []string {
 // checkURL accepts an empty URL, or an http or https URL with a host.
 func checkURL(given string) error {
 	parsed, err := url.Parse(given)
-	if given != "" && (err != nil || parsed.Host == "" || parsed.Scheme != "http" && parsed.Scheme != "https") {
+	if given != "" && (err != nil || parsed.Host == "" || (parsed.Scheme != "http" && parsed.Scheme != "https")) {
 		return refuse(registry.CodeParameterSyntax, "url", given, "the URL of an organisation is an http or https URL with a host (RFC 8543 section 3.7)")
 	}
 	return nil

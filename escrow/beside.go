@@ -63,8 +63,8 @@ func (c *content) countBeside() {
 	}
 	c.tx.EachAllocationToken(func(t *registry.AllocationToken) bool {
 		t = c.tx.WithEndAsOf(t, c.watermark)
-		isOver := t.IsSpent() && c.hasHappened(t.LastUsedAt) || c.hasHappened(t.RevokedAt) || !t.ValidUntil.IsZero() && !t.ValidUntil.After(c.watermark)
-		c.notHeld.count("allocation tokens", c.hasHappened(t.CreatedAt) && !isOver && (t.TLD == c.tld.Name || t.Name != "" && t.Name.Parent() == c.tld.Name))
+		isOver := (t.IsSpent() && c.hasHappened(t.LastUsedAt)) || c.hasHappened(t.RevokedAt) || (!t.ValidUntil.IsZero() && !t.ValidUntil.After(c.watermark))
+		c.notHeld.count("allocation tokens", c.hasHappened(t.CreatedAt) && !isOver && (t.TLD == c.tld.Name || (t.Name != "" && t.Name.Parent() == c.tld.Name)))
 		return c.canContinue()
 	})
 	c.tx.EachReleasedName(c.tld.Name, "", func(n *registry.ReleasedName) bool {

@@ -47,7 +47,7 @@ func TestDifferentialFromChanges(t *testing.T) {
 				w.pass(w.Now.Add(time.Millisecond))
 				request.At = w.Now
 				w.day(30 * (1 - day/9))
-				if !w.sameFromCache(request, &daily) || day%3 == 2 && !w.sameFromCache(request, &rare) {
+				if !w.sameFromCache(request, &daily) || (day%3 == 2 && !w.sameFromCache(request, &rare)) {
 					t.Errorf("the deposit of %v read all objects", request.At)
 				}
 			}

@@ -12,7 +12,7 @@ import (
 // isWanted reports whether a contact or host is deposited. It is if a written domain uses it. If
 // the TLD is the only one, an unused object is deposited too, provided that its sponsor takes part.
 func (c *content) isWanted(isUsed bool, sponsor registry.RegistrarID) bool {
-	return isUsed || c.isOnly && c.takesPart(sponsor)
+	return isUsed || (c.isOnly && c.takesPart(sponsor))
 }
 
 // eachHost writes the hosts in the order of their names. Besides those that isWanted accepts, it

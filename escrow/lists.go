@@ -43,7 +43,7 @@ func (c *content) eachTable(emit func(key string) bool) {
 // hyphen, so that the text can be used in a URL path.
 func pathSafe(s string) string {
 	return strings.Map(func(r rune) rune {
-		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '-' {
+		if (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z') || (r >= '0' && r <= '9') || r == '.' || r == '-' {
 			return r
 		}
 		return '-'

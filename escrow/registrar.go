@@ -20,7 +20,7 @@ func cut(text string, chars int) string { return fmt.Sprintf("%.*s", chars, text
 // TLD.
 func (c *content) hasRegistrar(r *registry.Registrar) bool {
 	mayRegister := c.request.Type != Thin && c.request.Registrar == "" && (c.isOnly || slices.Contains(r.TLDs, c.tld.Name))
-	return c.named[r.ID] > 0 || mayRegister && c.takesPart(r.ID)
+	return c.named[r.ID] > 0 || (mayRegister && c.takesPart(r.ID))
 }
 
 // eachRegistrar writes the registrars, by id.

@@ -51,7 +51,7 @@ func narrow(known *cachedTotals, before, now *content) bool {
 	// The totals of then must be what they were when the cached totals were made. Two things can
 	// change the past: the state forgets a freeze that delayed work that was due, and an erasure
 	// removes a contact's right to skip manual review together with its evidence.
-	hasChanged := then.past.LastLateEntry() > known.applied || then.past.HasReadErased() && known.totals.notHeld[rightsToSkipReview] > 0
+	hasChanged := then.past.LastLateEntry() > known.applied || (then.past.HasReadErased() && known.totals.notHeld[rightsToSkipReview] > 0)
 	rest, isPart := known.totals.without(&then.totals)
 	if then.err != nil || hasChanged || !isPart {
 		return false

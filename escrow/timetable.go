@@ -70,7 +70,7 @@ func (t *timetable) noteContact(c *registry.Contact) {
 }
 
 func (t *timetable) add(day int64, prefix, name string) {
-	if day < t.first && day != everyDay || day >= t.end {
+	if (day < t.first && day != everyDay) || day >= t.end {
 		return
 	}
 	t.keys[day] = append(append(append(t.keys[day], prefix...), name...), endOfKey...)
@@ -88,7 +88,7 @@ func (t *timetable) reaches(watermark time.Time) bool { return dayOf(watermark) 
 func (t *timetable) between(from, to time.Time) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for day, key := range t.all {
-			if (day == everyDay || day > dayOf(from) && day <= dayOf(to)) && !yield(string(key)) {
+			if (day == everyDay || (day > dayOf(from) && day <= dayOf(to))) && !yield(string(key)) {
 				return
 			}
 		}

@@ -144,7 +144,7 @@ func (v *verifier) row(t *csvTable, values []string, place string, rows *linesor
 	row := csvRow{Kind: t.kind, Table: t.name, Place: place, IsObject: t.name == names[0], Values: map[string]string{}}
 	for i, c := range t.columns {
 		value := strings.TrimSpace(values[i])
-		if value == "" && c.isRequired || value != "" && !c.allows(value) {
+		if (value == "" && c.isRequired) || (value != "" && !c.allows(value)) {
 			v.find("INVALID_CSV", "%s: column %d, <%s>, cannot be %.80q", place, i+1, c.field, value)
 		}
 		if value != "" {

@@ -70,7 +70,7 @@ func (v *verifier) meaning(e *element, what string) {
 // describe returns a readable name for an object.
 func (v *verifier) describe(e *element) string {
 	for _, name := range []string{"name", "id", "aName"} {
-		if text := e.one(name); text != "" && e.space != kindRegistrar.uri() || name == "id" && text != "" {
+		if text := e.one(name); (text != "" && e.space != kindRegistrar.uri()) || (name == "id" && text != "") {
 			return e.name + " " + text
 		}
 	}
@@ -79,7 +79,7 @@ func (v *verifier) describe(e *element) string {
 
 func (v *verifier) domain(e *element, what string) {
 	name := e.one("name")
-	if tld := cmp.Or(string(v.Name.TLD), v.report.TLD); !isDomainName(name) || tld != "" && !strings.HasSuffix(name, "."+tld) {
+	if tld := cmp.Or(string(v.Name.TLD), v.report.TLD); !isDomainName(name) || (tld != "" && !strings.HasSuffix(name, "."+tld)) {
 		v.find("DOMAIN_HAS_INVALID_NAME", "%s is not a domain name of the TLD", what)
 	}
 	v.define("name", name, "DOMAIN_HAS_NON_UNIQUE_NAME")

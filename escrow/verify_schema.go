@@ -215,7 +215,7 @@ func (s *shape) breaks(e *element) string {
 	if s == nil {
 		return ""
 	}
-	if s.text == nil && e.text != "" || s.text != nil && !s.text(e.text) && (e.text != "" || !e.hasText || !s.text(" ")) {
+	if (s.text == nil && e.text != "") || (s.text != nil && !s.text(e.text) && (e.text != "" || !e.hasText || !s.text(" "))) {
 		return "<" + e.name + "> has a text that its type does not allow"
 	}
 	at := 0

@@ -73,7 +73,7 @@ func (w *world) followServers(last byte) string {
 // expect runs a line of a script, whose answer must contain the text.
 func (w *world) expect(line, text string) {
 	w.t.Helper()
-	if got := w.run(line); !strings.Contains(got, text) || text == "ok" && got != text {
+	if got := w.run(line); !strings.Contains(got, text) || (text == "ok" && got != text) {
 		w.t.Errorf("%s\ngot  %s\nwant %s", line, got, text)
 	}
 }

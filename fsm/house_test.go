@@ -18,7 +18,7 @@ func expect(t *testing.T, r *logtest.Registry, steps ...any) {
 	t.Helper()
 	for i := 0; i < len(steps); i += 2 {
 		want, line := steps[i].(registry.Code), steps[i+1].(string)
-		if err := r.Try(line); (err == nil) != (want == registry.CodeOK) || err != nil && !errors.Is(err, want) {
+		if err := r.Try(line); (err == nil) != (want == registry.CodeOK) || (err != nil && !errors.Is(err, want)) {
 			t.Errorf("%s: got %v, want %v", line, err, want)
 		}
 	}

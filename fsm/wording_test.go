@@ -44,13 +44,13 @@ func TestRepeatedRefusal(t *testing.T) {
 			c := w.command("operator", "registrar_create", `{"id": "reg-a", "roid": "RA", "currency": "EUR", "tlds": ["none"]}`)
 			first := w.apply(c)
 			want := fsm.ResultError(first)
-			if !errors.Is(want, registry.CodeObjectDoesNotExist) && !errors.Is(want, registry.CodeParameterPolicy) || !strings.Contains(want.Error(), "none") {
+			if (!errors.Is(want, registry.CodeObjectDoesNotExist) && !errors.Is(want, registry.CodeParameterPolicy)) || !strings.Contains(want.Error(), "none") {
 				t.Fatalf("a registrar for a TLD that is not there: %v", want)
 			}
 			again := w.command("operator", "registrar_create", `{"id": "reg-b", "roid": "RB", "currency": "EUR", "tlds": ["none"]}`)
 			wantAgain := strings.ReplaceAll(want.Error(), "reg-a", "reg-b")
 			for where, got := range map[string]*fsmpb.Result{"a later entry": w.apply(c), "the same entry": w.apply(again, again)} {
-				if err := fsm.ResultError(got); err == nil || err.Error() != want.Error() && err.Error() != wantAgain {
+				if err := fsm.ResultError(got); err == nil || (err.Error() != want.Error() && err.Error() != wantAgain) {
 					t.Errorf("repeated in %s: %v, at first %v", where, err, want)
 				}
 			}

@@ -18,7 +18,7 @@ func TestSettingsThatCannotWork(t *testing.T) {
 			{`operator registrar_create {"id": "reg-b", "roid": "RB", "currency": "USD", "tlds": ["example"]}`, "are in EUR, and the registrar's account is in USD"},
 			{`operator tld_put @tld.json {"apex_servers": [{"name": "example", "addresses": ["wAACAQ=="]}]}`, "cannot have the name of the TLD"},
 		} {
-			if got := w.run(c[0]); level == registry.Level5 && !strings.HasPrefix(got, "ok") || level > registry.Level5 && !strings.Contains(got, c[1]) {
+			if got := w.run(c[0]); (level == registry.Level5 && !strings.HasPrefix(got, "ok")) || (level > registry.Level5 && !strings.Contains(got, c[1])) {
 				t.Errorf("level %d: %s: %s", level, c[0], got)
 			}
 		}

@@ -241,7 +241,7 @@ func (s *signer) requireValid(what string, trusted uint16) {
 		for _, rr := range set(dns.TypeDNSKEY) {
 			key := rr.(*dns.DNSKEY)
 			for _, sig := range set(dns.TypeRRSIG) {
-				isValid = isValid || (rrtype != dns.TypeDNSKEY || key.KeyTag() == trusted) && sig.(*dns.RRSIG).Verify(key, set(rrtype)) == nil
+				isValid = isValid || ((rrtype != dns.TypeDNSKEY || key.KeyTag() == trusted) && sig.(*dns.RRSIG).Verify(key, set(rrtype)) == nil)
 			}
 		}
 		if !isValid {
@@ -295,7 +295,7 @@ func (s *signer) restoreAndConfirm(what string, backup []loggedCommand, roles in
 	for range 3 {
 		r.passDay()
 	}
-	if len(otherProblems(report)) > 0 || r.countKeys() != found || len(report.KeyProblems) == 0 && found > roles {
+	if len(otherProblems(report)) > 0 || r.countKeys() != found || (len(report.KeyProblems) == 0 && found > roles) {
 		s.t.Fatalf("%s: %d keys became %d; %v", what, found, r.countKeys(), report.KeyProblems)
 	}
 	r.point(r.key(s.atParent()))
@@ -352,7 +352,7 @@ func TestKeysThatAreNotAdopted(t *testing.T) {
 	require := func(problem string, adopted int) {
 		t.Helper()
 		r, report := s.restore(backup, s.dir)
-		if got := strings.Join(otherProblems(report), "\n"); !strings.Contains(got, problem) || problem == "" && got != "" || len(report.AdoptedKeys) != adopted {
+		if got := strings.Join(otherProblems(report), "\n"); !strings.Contains(got, problem) || (problem == "" && got != "") || len(report.AdoptedKeys) != adopted {
 			t.Errorf("%+v, want %q and %d changed keys", report, problem, adopted)
 		}
 		r.requireValid(problem, s.atParent())

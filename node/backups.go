@@ -195,9 +195,9 @@ func (b *backups) untilNext(last *backupFile) (time.Duration, error) {
 	now := b.now()
 	// The margin makes sure that a stale backup is not replaced by another stale one.
 	isBehind := now.Sub(stateAt) > health.StaleBackup/2
-	isDue := last == nil || last.TakenAt.Before(b.dueAt(now)) || last.isStale() && !isBehind
+	isDue := last == nil || last.TakenAt.Before(b.dueAt(now)) || (last.isStale() && !isBehind)
 	// A backup from before a restore holds the history that was given up.
-	isDue = isDue || last.TakenAt.Before(restoredAt.Truncate(time.Second)) && restoredAt.Before(now)
+	isDue = isDue || (last.TakenAt.Before(restoredAt.Truncate(time.Second)) && restoredAt.Before(now))
 	if !isDue || !isBehind {
 		b.behindSince = time.Time{}
 	} else if b.behindSince.IsZero() {

@@ -102,7 +102,7 @@ func TestCheckWarnsOfMailLanguageAndTemplates(t *testing.T) {
 	} {
 		var checked Checked
 		checked.checkMail(&Config{Mail: MailConfig{Dir: "out", TemplateDir: c.dir, Language: c.language}, Portal: PortalConfig{Language: c.site}})
-		if got := strings.Join(checked.Odd, "\n"); !strings.Contains(got, c.want) || c.want == "" && got != "" {
+		if got := strings.Join(checked.Odd, "\n"); !strings.Contains(got, c.want) || (c.want == "" && got != "") {
 			t.Errorf("%+v: got %q", c, got)
 		}
 	}

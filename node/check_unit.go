@@ -53,7 +53,7 @@ func parseUnit(shown, configFile string) *serviceUnit {
 		}
 		hasRight := func(key string) bool { return slices.Contains(strings.Fields(values[key]), "cap_net_bind_service") }
 		isGranted := hasRight("AmbientCapabilities") || slices.Contains([]string{"", "root", "0"}, values["User"]) ||
-			values["NoNewPrivileges"] != "yes" && slices.ContainsFunc(command, namesProgramWithCapabilities)
+			(values["NoNewPrivileges"] != "yes" && slices.ContainsFunc(command, namesProgramWithCapabilities))
 		return &serviceUnit{name: values["Id"], mayBindLowPorts: isGranted && hasRight("CapabilityBoundingSet")}
 	}
 	return nil

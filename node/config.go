@@ -284,7 +284,7 @@ func (c *Config) validate() error {
 	}
 	for _, a := range []addressKey{{"raft.advertise", c.advertisedRaft()}, {"grpc.advertise", c.advertisedGRPC()}} {
 		host, _, _ := net.SplitHostPort(a.address) // checked above
-		if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
+		if ip := net.ParseIP(host); host == "" || (ip != nil && ip.IsUnspecified()) {
 			return fmt.Errorf("key %q is required: %q is no address at which other nodes could reach this one", a.key, a.address)
 		}
 	}

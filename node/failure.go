@@ -75,7 +75,7 @@ func (n *node) awaitRelief(ctx context.Context, cause error) {
 	}
 	for looks := 0; looks < reliefLooks && n.answersDNS() && pause.For(ctx, reliefInterval) == nil; {
 		others := n.askMembers(ctx)
-		if clusterGoesOn(n.cfg.NodeID, others) || !isEntry && mayRestartFirst(n.cfg.NodeID, n.isDrained.Load(), others) && n.diskWorks() {
+		if clusterGoesOn(n.cfg.NodeID, others) || (!isEntry && mayRestartFirst(n.cfg.NodeID, n.isDrained.Load(), others) && n.diskWorks()) {
 			looks++
 		} else {
 			looks = 0

@@ -35,7 +35,7 @@ func (c *MonitorConfig) validate() error {
 		return nil
 	}
 	parsed, err := url.Parse(c.HeartbeatURL)
-	if err != nil || parsed.Scheme != "https" && parsed.Scheme != "http" || parsed.Hostname() == "" {
+	if err != nil || (parsed.Scheme != "https" && parsed.Scheme != "http") || parsed.Hostname() == "" {
 		return errors.New(`key "monitor.heartbeat_url": want a URL such as https://monitor.example/ping/TOKEN`)
 	}
 	return nil

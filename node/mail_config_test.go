@@ -19,7 +19,7 @@ func TestMailSettingsAreChecked(t *testing.T) {
 	} {
 		c := MailConfig{Relay: "relay.test:587", User: "u", PasswordFile: "p", From: "Régistre <notices@nic.example>"}
 		change(&c)
-		if err := c.validate(); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+		if err := c.validate(); (err == nil) != (want == "") || (err != nil && !strings.Contains(err.Error(), want)) {
 			t.Errorf("got %v, want an error that names %q", err, want)
 		}
 	}

@@ -123,7 +123,7 @@ func refuseDataDir(cfg *Config) error {
 	}
 	files, err := os.ReadDir(cfg.storeDir())
 	log, _ := os.ReadDir(cfg.raftDir()) // the start reports why it cannot be read
-	if errors.Is(err, fs.ErrNotExist) || err == nil && len(files)+len(log) == 0 {
+	if errors.Is(err, fs.ErrNotExist) || (err == nil && len(files)+len(log) == 0) {
 		return emptyDirError(cfg)
 	}
 	return err

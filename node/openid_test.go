@@ -23,7 +23,7 @@ func TestOpenIDProvidersOfAConfiguration(t *testing.T) {
 			t.Fatal(err)
 		}
 		providers, err := c.RDAP.openIDProviders()
-		if file.wantKey != "" && (err == nil || !strings.Contains(err.Error(), file.wantKey)) || file.wantKey == "" && (err != nil || !providers.OffersLogin()) {
+		if (file.wantKey != "" && (err == nil || !strings.Contains(err.Error(), file.wantKey))) || (file.wantKey == "" && (err != nil || !providers.OffersLogin())) {
 			t.Errorf("with %s the providers are %v, %v", file.name, providers, err)
 		}
 	}

@@ -72,7 +72,7 @@ func (l listener) sockets() (list []socket, err error) {
 		return nil, fmt.Errorf("key %q: %w", l.key, err)
 	}
 	hosts := []netip.Addr{resolved.AddrPort().Addr().Unmap()}
-	if resolved.IP == nil || resolved.IP.IsUnspecified() && !strings.HasPrefix(l.key, "dns.") {
+	if resolved.IP == nil || (resolved.IP.IsUnspecified() && !strings.HasPrefix(l.key, "dns.")) {
 		hosts = []netip.Addr{netip.IPv4Unspecified(), netip.IPv6Unspecified()}
 	}
 	for _, host := range hosts {

@@ -24,7 +24,7 @@ type TMCHConfig struct {
 }
 
 func (c *TMCHConfig) validate() error {
-	if u, err := url.Parse(c.CRLURL); c.CRLURL != "" && (err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https") {
+	if u, err := url.Parse(c.CRLURL); c.CRLURL != "" && (err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https")) {
 		return errors.New(`key "tmch.crl_url": want an address that begins with http:// or https://`)
 	}
 	switch {

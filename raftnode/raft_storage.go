@@ -16,7 +16,7 @@ type raftStorage struct{ raftLog }
 // without data. Code that later needs the data gets the error.
 func (s raftStorage) GetLog(index uint64, out *raft.Log) error {
 	err := s.raftLog.GetLog(index, out)
-	if err == nil || errors.Is(err, raft.ErrLogNotFound) && s.dog.err() == nil {
+	if err == nil || (errors.Is(err, raft.ErrLogNotFound) && s.dog.err() == nil) {
 		return err
 	}
 	s.dog.fail(err)

@@ -79,7 +79,7 @@ func (n *Node) askInTurn(own *raft.RequestPreVoteRequest, ask func() (isGranted 
 	// in this election after the wait.
 	standsAt := func(at time.Time) bool {
 		left := time.Until(at)
-		return left <= 0 || !n.transport.Load().isClosed(left) && r.State() == raft.Candidate && r.LastContact().Equal(heard)
+		return left <= 0 || (!n.transport.Load().isClosed(left) && r.State() == raft.Candidate && r.LastContact().Equal(heard))
 	}
 	// A rival's request for a real vote follows a round trip later, or three if it must connect first.
 	// One that has not come after this long has failed.

@@ -52,7 +52,7 @@ type dropFile struct {
 // routeDrops finds out which drop list is asked for.
 func (s *Server) routeDrops(parts []string) query {
 	format := path.Ext(parts[len(parts)-1])
-	if len(parts) != 2 || format != ".csv" && format != ".json" {
+	if len(parts) != 2 || (format != ".csv" && format != ".json") {
 		return query{refusal: fail(http.StatusNotFound, "a drop list is at /drops/TLD.csv or /drops/TLD.json")}
 	}
 	tld, err := domainName(strings.TrimSuffix(parts[1], format))

@@ -26,7 +26,7 @@ func TestDropList(t *testing.T) {
 	want := func(path string, status int, body string) *httptest.ResponseRecorder {
 		t.Helper()
 		out := w.ask(path, "", nil)
-		if out.Code != status || status == http.StatusOK && out.Body.String() != body {
+		if out.Code != status || (status == http.StatusOK && out.Body.String() != body) {
 			t.Errorf("%s is answered %d with\n%s\nwant %d with\n%s", path, out.Code, out.Body, status, body)
 		}
 		return out

@@ -80,7 +80,7 @@ func TestServiceBelowAPath(t *testing.T) {
 	}
 	for _, path := range []string{"/rdap", "/rdap/", "/rdap/lookup?name=one.example", "/rdap/style.css"} {
 		out := w.ask(path, "", nil)
-		if out.Code != http.StatusOK || !strings.HasSuffix(path, "css") && !strings.Contains(out.Body.String(), `href="/rdap/style.css"`) {
+		if out.Code != http.StatusOK || (!strings.HasSuffix(path, "css") && !strings.Contains(out.Body.String(), `href="/rdap/style.css"`)) {
 			t.Errorf("%s is answered %d %s", path, out.Code, out.Body)
 		}
 	}

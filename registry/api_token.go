@@ -54,7 +54,7 @@ const APITokenTransaction = "api-"
 // IsCreatedBy reports whether the person with the given registrar and name created the token, which
 // belongs to owner. An empty registrar means a member of staff.
 func (t *APIToken) IsCreatedBy(owner *Logins, registrar RegistrarID, name string) bool {
-	return t.CreatedBy == name && (t.IsByStaff && registrar == "" || !t.IsByStaff && registrar == owner.Registrar)
+	return t.CreatedBy == name && ((t.IsByStaff && registrar == "") || (!t.IsByStaff && registrar == owner.Registrar))
 }
 
 // Admits reports whether the token may be used from the address.
@@ -95,13 +95,13 @@ func (l *Logins) APIToken(sum []byte) *APIToken {
 // with the given registrar and name. Everybody manages their own, a manager manages those of the
 // colleagues, and a keeper of all TLDs manages everybody's.
 func (p *Person) ManagesLoginsOf(registrar RegistrarID, name string) bool {
-	return p.Registrar == registrar && (p.Name == name || p.Has(ManagerRole)) || p.Has(KeeperRole) && len(p.TLDs) == 0
+	return (p.Registrar == registrar && (p.Name == name || p.Has(ManagerRole))) || (p.Has(KeeperRole) && len(p.TLDs) == 0)
 }
 
 // SeesLoginsOf reports whether p may see a person's means of logging in. Whoever manages them may,
 // and so may all staff of all TLDs.
 func (p *Person) SeesLoginsOf(registrar RegistrarID, name string) bool {
-	return p.ManagesLoginsOf(registrar, name) || p.Registrar == "" && len(p.TLDs) == 0
+	return p.ManagesLoginsOf(registrar, name) || (p.Registrar == "" && len(p.TLDs) == 0)
 }
 
 // State says in a word whether the token works at that time.

@@ -61,7 +61,7 @@ func NewDirectory(all []*Registrar) *Directory {
 		switch other, isROID := roids[handle]; {
 		case len(d.ofNumber[r.IANAID]) == 1: // the number is unique; ofNumber has no entry for 0
 			handle = formatNumber(r.IANAID)
-		case isROID && other != r.ID || len(d.ofNumber[numberOf(handle)]) > 0:
+		case (isROID && other != r.ID) || len(d.ofNumber[numberOf(handle)]) > 0:
 			handle = string(r.ROID)
 		}
 		d.handles[r.ID] = handle

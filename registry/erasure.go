@@ -19,7 +19,7 @@ type LogPlace struct {
 
 // Precedes reports whether the place comes before the other.
 func (p LogPlace) Precedes(other LogPlace) bool {
-	return p.Index < other.Index || p.Index == other.Index && p.InEntry < other.InEntry
+	return p.Index < other.Index || (p.Index == other.Index && p.InEntry < other.InEntry)
 }
 
 // ErasureKind says what an erasure is about. The values are stored.

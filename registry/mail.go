@@ -170,7 +170,7 @@ func (n *Notice) IsOpen() bool { return n.State == NoticeWaiting || n.State == N
 // Problem says why the last attempt failed, "" if none did.
 func (n *Notice) Problem() string {
 	switch {
-	case n.State == NoticeSent || n.State == NoticeSending || n.Code == 0 && (n.Attempts == 0 || n.State == NoticeDropped):
+	case n.State == NoticeSent || n.State == NoticeSending || (n.Code == 0 && (n.Attempts == 0 || n.State == NoticeDropped)):
 		return ""
 	case n.Code == MailBadAddress:
 		return "the address is not valid"

@@ -38,7 +38,7 @@ func TestAmountsCalculateLikeThousandths(t *testing.T) {
 	for range 5000 {
 		a, b, n := random(), random(), r.Int64N(41)-20
 		read, err := registry.ParseHundredths(registry.HundredthsText(of(a)))
-		if err != nil || read != of(a) || registry.InThousandths(of(a)) != a || registry.InHundredths(of(a)) != a/10 || a%10 == 0 && of(a) != a/10 {
+		if err != nil || read != of(a) || registry.InThousandths(of(a)) != a || registry.InHundredths(of(a)) != a/10 || (a%10 == 0 && of(a) != a/10) {
 			t.Fatalf("%d is held as %d, and read as %d, %v", a, of(a), read, err)
 		}
 		if registry.Sum(of(a), -of(b)) != of(a-b) || registry.Times(of(a), n) != of(a*n) || registry.CompareAmounts(of(a), of(b)) != cmp.Compare(a, b) ||
@@ -89,7 +89,7 @@ func TestVATNumbers(t *testing.T) {
 		"DE12345678": "", "DE12345678X": "", "NL000099998C57": "", "AT12345678": "", "NO": "",
 	} {
 		p := registry.Party{TaxNumber: registry.CanonicalTaxNumber(typed)}
-		if err := p.Check(); (err != nil) != (want == "") || err == nil && p.TaxNumber != want {
+		if err := p.Check(); (err != nil) != (want == "") || (err == nil && p.TaxNumber != want) {
 			t.Errorf("%q became %q, %v; want %q", typed, p.TaxNumber, err, want)
 		}
 	}

@@ -84,7 +84,7 @@ func hasForm(text, form string) bool {
 	for i, c := range []byte(text) {
 		isDigit := c >= '0' && c <= '9'
 		isLetter := c >= 'A' && c <= 'Z'
-		if !(isDigit && (form[i] == '#' || form[i] == '?') || isLetter && (form[i] == '@' || form[i] == '?' || form[i] == c)) {
+		if !((isDigit && (form[i] == '#' || form[i] == '?')) || (isLetter && (form[i] == '@' || form[i] == '?' || form[i] == c))) {
 			return false
 		}
 	}
@@ -139,7 +139,7 @@ func (p *Party) checkNumbers() error {
 	}
 	prefix := p.TaxNumber[:2]
 	rest := p.TaxNumber[2:]
-	if forms := vatForms(prefix); rest == "" || forms != nil && !slices.ContainsFunc(forms, func(form string) bool { return hasForm(rest, form) }) {
+	if forms := vatForms(prefix); rest == "" || (forms != nil && !slices.ContainsFunc(forms, func(form string) bool { return hasForm(rest, form) })) {
 		return refuseParty("tax_number", p.TaxNumber,
 			"no VAT number of "+prefix+" has this form; look for a typing mistake, or put the code of its own country in front of it")
 	}

@@ -44,5 +44,5 @@ func (p *PersonalValues) RedactWithoutFragments(text string) string {
 // ASCII these are the alphabets from Latin to Arabic. Scripts later in Unicode are left out,
 // because they may have no space to show where an address ends.
 func isAddressRune(r rune) bool {
-	return r >= 'a' && r <= 'z' || r >= '0' && r <= '9' || strings.ContainsRune("._+-", r) || r >= 'À' && utf8.RuneLen(r) == 2
+	return (r >= 'a' && r <= 'z') || (r >= '0' && r <= '9') || strings.ContainsRune("._+-", r) || (r >= 'À' && utf8.RuneLen(r) == 2)
 }

@@ -69,7 +69,7 @@ func (w wordRules) find(text, term string, from int, mayBeEmbedded bool) int {
 		if found < 0 {
 			return -1
 		}
-		if from += found; mayBeEmbedded || w.mayBeginWord(text, from) && !w.isInsideWord(text, from+len(term)) {
+		if from += found; mayBeEmbedded || (w.mayBeginWord(text, from) && !w.isInsideWord(text, from+len(term))) {
 			return from
 		}
 	}
@@ -77,7 +77,7 @@ func (w wordRules) find(text, term string, from int, mayBeEmbedded bool) int {
 
 func (w wordRules) mayBeginWord(text string, at int) bool {
 	before, size := utf8.DecodeLastRuneInString(text[:at])
-	return !w.isInsideWord(text, at) || strings.ContainsRune(attachedPrefixes, before) && !w.isInsideWord(text, at-size)
+	return !w.isInsideWord(text, at) || (strings.ContainsRune(attachedPrefixes, before) && !w.isInsideWord(text, at-size))
 }
 
 func (w wordRules) isInsideWord(text string, at int) bool {
@@ -89,7 +89,7 @@ func (w wordRules) isInsideWord(text string, at int) bool {
 // isPartOfWord reports whether a folded character is a letter, mark or digit of a script with spaces.
 func (w wordRules) isPartOfWord(r rune) bool {
 	if r < utf8.RuneSelf || w.isASCIIOnly {
-		return r >= 'a' && r <= 'z' || r >= '0' && r <= '9'
+		return (r >= 'a' && r <= 'z') || (r >= '0' && r <= '9')
 	}
 	return unicode15.Of(r).Derived == unicode15.Valid && !isUnspaced(r)
 }

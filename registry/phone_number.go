@@ -49,7 +49,7 @@ func ParsePhoneNumber(text string) (string, error) {
 		return refusal("no country code begins with 0 (E.164)")
 	case len(digits) <= maxPhoneDigits && IsPhoneNumber(plain):
 		return plain, nil
-	case len(digits) <= maxCountryDigits || len(digits) > maxPhoneDigits || len(digits) < minPhoneDigits && digits == rest:
+	case len(digits) <= maxCountryDigits || len(digits) > maxPhoneDigits || (len(digits) < minPhoneDigits && digits == rest):
 		return refusal("the telephone number is too short, or has more than 15 digits with the code of its country (E.164)")
 	}
 	country := countryDigits(digits)

@@ -123,5 +123,5 @@ func (p *Person) KeepsRightsOf(before *Person) bool {
 	}
 	lacksTLD := func(tld DomainName) bool { return !slices.Contains(p.TLDs, tld) }
 	return p.Name == before.Name && p.Registrar == before.Registrar && !slices.ContainsFunc(before.Roles, lacksRole) &&
-		(len(p.TLDs) == 0 || len(before.TLDs) > 0 && !slices.ContainsFunc(before.TLDs, lacksTLD))
+		(len(p.TLDs) == 0 || (len(before.TLDs) > 0 && !slices.ContainsFunc(before.TLDs, lacksTLD)))
 }

@@ -31,7 +31,7 @@ func (t Tax) IsSame(other Tax) bool { return t.Category == other.Category && t.R
 func (t Tax) Allows(netMinor, taxMinor int64) bool {
 	const whole = 100
 	offMinor := Sum(taxMinor, -t.On(netMinor))
-	return offMinor == 0 || t.Rate != 0 && IsMore(offMinor, -whole) && IsLess(offMinor, whole)
+	return offMinor == 0 || (t.Rate != 0 && IsMore(offMinor, -whole) && IsLess(offMinor, whole))
 }
 
 // ChangeOn returns the change that is in force on a day. changes must be sorted by date.

@@ -10,7 +10,7 @@ import (
 // isBlank reports whether a character shows nothing. Such characters come along when people copy a
 // value from a page, a mail or an address book.
 func isBlank(r rune) bool {
-	return unicode15.IsSpace(r) || IsDeceptive(r) && r > 0x9f || r == '\u200b' || r == '\u2060' || r == '\ufeff'
+	return unicode15.IsSpace(r) || (IsDeceptive(r) && r > 0x9f) || r == '\u200b' || r == '\u2060' || r == '\ufeff'
 }
 
 // ParseTypedName returns the canonical form of a domain name as people type and paste it: in any case

@@ -184,7 +184,7 @@ func (v *VerificationDeadline) PutOff(until time.Time) *VerificationDeadline {
 func (d *Domain) FirstDueAt() time.Time {
 	life := d.NextDueAt()
 	verification := d.Verification.DueAt()
-	if life.IsZero() || !verification.IsZero() && verification.Before(life) {
+	if life.IsZero() || (!verification.IsZero() && verification.Before(life)) {
 		return verification
 	}
 	return life

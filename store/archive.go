@@ -21,7 +21,7 @@ var archivedTables = []table{tableHistory, tableVersions, tablePostings, tablePo
 
 // isArchived reports whether the table is one of archivedTables. It must be fast, because every
 // read and write calls it.
-func isArchived(t table) bool { return t == tableHistory || tableVersions <= t && t <= tableChanges }
+func isArchived(t table) bool { return t == tableHistory || (tableVersions <= t && t <= tableChanges) }
 
 // blockBytes is about the most that the rows of a block have before they are compressed. Larger
 // blocks take less room, and more time for each row that is read or added.

@@ -92,7 +92,7 @@ func (tx *Tx) PutBooks(b *Books) { tx.set(tableMeta.key().tail(metaBooks), write
 // AwaitsResume reports whether no invoice may be issued and no month closed, because a restore may
 // have lost invoices or exports that others have seen.
 func (b *Books) AwaitsResume() bool {
-	return b.IsStopped && (b.IssuesInvoices || b.StopsMonths && b.SettingsRevision != 0)
+	return b.IsStopped && (b.IssuesInvoices || (b.StopsMonths && b.SettingsRevision != 0))
 }
 
 // NextMonth returns the month to close next. Before the first closing the result is only a

@@ -36,7 +36,7 @@ func (s *search) aboutCase(file *CaseFile) func() bool {
 		*s.budget -= 4 * costScan
 		_, found := s.tx.findNameOfContact(tableCaseName.key().str(file.ID), s.id, func(name string) bool {
 			return s.level < registry.LevelOwnRegistration ||
-				s.tx.wasNameOfContact(name, s.roid, file.ClosedAt) && s.wasContactDuring(name, file.OpenedAt, cmp.Or(file.ClosedAt, s.tx.Now()))
+				(s.tx.wasNameOfContact(name, s.roid, file.ClosedAt) && s.wasContactDuring(name, file.OpenedAt, cmp.Or(file.ClosedAt, s.tx.Now())))
 		})
 		return found
 	}

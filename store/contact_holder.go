@@ -46,7 +46,7 @@ func (s *search) wasIDOfEarlierContact(at time.Time) bool {
 
 // isOfOtherHolder reports whether a record is about an earlier or a later contact with the same id.
 func (s *search) isOfOtherHolder(q *Quote) bool {
-	if s.level < registry.LevelOwnContactID && s.write != nil || registry.ROID(q.Subject) == s.roid {
+	if (s.level < registry.LevelOwnContactID && s.write != nil) || registry.ROID(q.Subject) == s.roid {
 		return false
 	}
 	*s.budget -= 2 * costScan

@@ -81,7 +81,7 @@ func (tx *Tx) markInBacklog(tld, owner registry.DomainName, inMemory key) bool {
 // MarkDirtyInBulk is MarkDirty for a name that can wait. Unless few others wait it joins the backlog,
 // which is cheaper to sign, and leaves the room in memory to the changes of registrars.
 func (tx *Tx) MarkDirtyInBulk(tld, owner registry.DomainName) {
-	if tx.cache.dirtyCount < maxDirtyBeforeBulk && !tx.HasBacklog(tld) || tx.IsDirty(tld, owner) {
+	if (tx.cache.dirtyCount < maxDirtyBeforeBulk && !tx.HasBacklog(tld)) || tx.IsDirty(tld, owner) {
 		tx.MarkDirty(tld, owner)
 		return
 	}

@@ -24,7 +24,7 @@ func TestDisclosuresOfOneGrant(t *testing.T) {
 	view(t, st, func(tx *store.ReadTx) {
 		numbers := func(grant string, before uint64, limit int) (all []uint64) {
 			for _, d := range tx.Disclosures(grant, before, limit) {
-				if d.Key != fmt.Sprintf("name%d.example", d.Number) || grant != "" && d.GrantID != grant {
+				if d.Key != fmt.Sprintf("name%d.example", d.Number) || (grant != "" && d.GrantID != grant) {
 					t.Errorf("number %d is %+v", d.Number, d)
 				}
 				all = append(all, d.Number)

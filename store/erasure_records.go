@@ -51,7 +51,7 @@ func (tx *Tx) EraseRecord(e *registry.Erasure, by string) {
 // nothing to erase. The report itself and its decision stay.
 func findAbuseReport(tx *ReadTx, e *registry.Erasure) func(*Tx) {
 	old, found := tx.AbuseReport(e.Subject)
-	if !found || old.ReceivedAt.After(e.At) || old.Details == registry.ErasedText && old.Reporter == registry.ErasedText {
+	if !found || old.ReceivedAt.After(e.At) || (old.Details == registry.ErasedText && old.Reporter == registry.ErasedText) {
 		return nil
 	}
 	return func(tx *Tx) {

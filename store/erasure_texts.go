@@ -71,7 +71,7 @@ func (tx *Tx) eraseReason(place registry.LogPlace, reason string) {
 		if c.Kind == registry.KindCase {
 			tx.eraseReasonOfCase(c.Key, reason)
 		}
-		if v := c.Content; c.Kind != registry.KindCase && (eraseEqual(reason, &v.Reason) || v.Report != nil && eraseEqual(reason, &v.Report.Reason)) {
+		if v := c.Content; c.Kind != registry.KindCase && (eraseEqual(reason, &v.Reason) || (v.Report != nil && eraseEqual(reason, &v.Report.Reason))) {
 			tx.rewriteVersion(c.ROID, v)
 		}
 	}

@@ -157,7 +157,7 @@ func (tx *Tx) setLater(k key, at time.Time) {
 func (tx *Tx) noteReasons(index uint64, changes []Change) {
 	for i := range changes {
 		c := &changes[i]
-		if c.Reason != "" && tx.indexesFormerUses() || c.Proposal != 0 && c.CLTRID != "" && tx.FeatureLevel() >= registry.LevelAllTexts {
+		if (c.Reason != "" && tx.indexesFormerUses()) || (c.Proposal != 0 && c.CLTRID != "" && tx.FeatureLevel() >= registry.LevelAllTexts) {
 			tx.set(tableReasonOf.key().str(unicode15.Lower(tx.subjectOfReason(c))).uint(index), nil)
 		}
 	}

@@ -35,7 +35,7 @@ func serverUseKeys(d *registry.Domain, fn func(plain, idle key)) {
 func (tx *Tx) moveIdleUses(old, d *registry.Domain) {
 	wasIdle := isIdle(old)
 	isIdleNow := isIdle(d)
-	if !wasIdle && !isIdleNow || tx.FeatureLevel() < registry.LevelIdleUsers {
+	if (!wasIdle && !isIdleNow) || tx.FeatureLevel() < registry.LevelIdleUsers {
 		return
 	}
 	if wasIdle {

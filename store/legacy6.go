@@ -17,7 +17,7 @@ func (tx *ReadTx) fieldsBeforeLastChange(roid registry.ROID, kept *Version) (for
 		seen++
 		older := v.Contact()
 		unchanged = slices.DeleteFunc(unchanged, func(field registry.PersonalField) bool {
-			isFormer := seen == maxComparedVersions || older.HasValuesIn(field) && !older.SameValuesIn(present, field)
+			isFormer := seen == maxComparedVersions || (older.HasValuesIn(field) && !older.SameValuesIn(present, field))
 			if isFormer {
 				former = append(former, registry.ErasedField{Field: field, Before: since})
 			}

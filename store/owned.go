@@ -53,7 +53,7 @@ func (tx *Tx) BackfillOwned() {
 	var rows []key // collected first, so that writes do not disturb the scan
 	next := ""
 	for _, t := range []table{tableApplication, tableOrg} {
-		if next != "" || cursor != "" && table(cursor[0]) > t {
+		if next != "" || (cursor != "" && table(cursor[0]) > t) {
 			continue
 		}
 		tx.scan(t.key(), key(max(cursor, string(t.key()))), func(rest, value []byte) bool {

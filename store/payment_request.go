@@ -100,7 +100,7 @@ func paymentRequestKeys(p *registry.PaymentRequest) (keys []key) {
 	for _, item := range p.Items {
 		add(item.State == registry.ItemOpen && item.ROID == "", RequestsForNew(item.Name), created)
 	}
-	add(p.ShowsDebt || p.DebtMinor > 0 && !isOpen, OpenRequests, 0)
+	add(p.ShowsDebt || (p.DebtMinor > 0 && !isOpen), OpenRequests, 0)
 	add(p.DebtMinor > 0, OwnDebtsOf(p.CustomerNumber), created)
 	add(isOpen, OpenRequests, first.UnixMilli()) // the zero time of a new name sorts last
 	add(!held.IsZero(), HeldRequests, held.UnixMilli())

@@ -157,7 +157,7 @@ func (tx *Tx) StagedObjects() (count int, isRepeated bool) {
 	p := &tx.cache.packed
 	for i := len(p.changes) - 1; i >= 0 && p.changes[i].InEntry == tx.at.InEntry; i-- {
 		for j := range p.stagedChanges {
-			isRepeated = isRepeated || p.changes[i].ROID != "" && p.changes[i].ROID == p.stagedChanges[j].ROID
+			isRepeated = isRepeated || (p.changes[i].ROID != "" && p.changes[i].ROID == p.stagedChanges[j].ROID)
 		}
 	}
 	return len(p.stagedChanges), isRepeated

@@ -25,14 +25,14 @@ func (tx *ReadTx) EachLoginNoticeOf(id registry.ContactID, fn func(*registry.Not
 // registrar gets another address, which is how staff shut out somebody who has broken into a
 // mailbox. c is nil for a deletion, and old is nil for a new contact.
 func (tx *Tx) endPortalSessions(old, c *registry.Contact) {
-	if old == nil || tx.FeatureLevel() < registry.LevelPortal || c != nil && tx.AddressKey(c) == tx.AddressKey(old) {
+	if old == nil || tx.FeatureLevel() < registry.LevelPortal || (c != nil && tx.AddressKey(c) == tx.AddressKey(old)) {
 		return
 	}
 	address := tx.AddressKey(old)
 	isOver := false
 	if c != nil {
 		sponsor, found := tx.Registrar(old.Sponsor)
-		isOver = found && sponsor.House || tx.FeatureLevel() < registry.LevelAddressLogins
+		isOver = (found && sponsor.House) || tx.FeatureLevel() < registry.LevelAddressLogins
 	}
 	to := registry.AddressRecipient(address)
 	if _, hasContact := tx.ContactBehind(to); hasContact && !isOver {

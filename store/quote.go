@@ -192,7 +192,7 @@ func (tx *ReadTx) EachQuote(roid registry.ROID, isOwn func(registry.ContactID) b
 		return true
 	})
 	s.isWide, s.isWhole, s.report = true, true, eachOnce(fn)
-	s.share(func(id registry.ContactID) bool { return s.containsID && id.Key() == s.id.Key() || isOwn(id) })
+	s.share(func(id registry.ContactID) bool { return (s.containsID && id.Key() == s.id.Key()) || isOwn(id) })
 	s.run(&searchProgress{})
 }
 
@@ -389,7 +389,7 @@ func (s *search) redaction() *Redaction { return &Redaction{values: s.values, le
 // takes reports whether the caller is to write the redacted record. In a search that only reports,
 // it passes the record to s.report and returns false.
 func (s *search) takes(r *Redaction, q Quote, isAbout func() bool) bool {
-	if len(r.texts) == 0 || s.closed != nil && !s.closed.covers(s.tx, &q) {
+	if len(r.texts) == 0 || (s.closed != nil && !s.closed.covers(s.tx, &q)) {
 		return false
 	}
 	isRelated := func() bool {
@@ -398,7 +398,7 @@ func (s *search) takes(r *Redaction, q Quote, isAbout func() bool) bool {
 	// Nobody confirms what a retention period removes, and a registrar chooses the values, so a
 	// search for retention keeps to the contact's own names.
 	isIdentified := slices.ContainsFunc(r.texts, s.values.Identify) &&
-		(s.isWide || s.level >= registry.LevelConfirmedErasure && isAbout() && !s.isOfLaterRegistration(&q) && !s.isOfOtherHolder(&q))
+		(s.isWide || (s.level >= registry.LevelConfirmedErasure && isAbout() && !s.isOfLaterRegistration(&q) && !s.isOfOtherHolder(&q)))
 	if id := s.openCaseOf(q.cause); id != "" && (isIdentified || isRelated()) {
 		s.keepFor(id, r.texts)
 		s.passOn(q.Subject)
@@ -451,8 +451,8 @@ func (s *search) about(subject string) func() bool {
 			})
 			return was
 		}
-		return name == s.id.Key() && !s.tx.namesOtherThanContact(subject) ||
-			s.containsID && s.tx.has(tableContactUse.key().str(s.id.Key()).tail(name)) ||
+		return (name == s.id.Key() && !s.tx.namesOtherThanContact(subject)) ||
+			(s.containsID && s.tx.has(tableContactUse.key().str(s.id.Key()).tail(name))) ||
 			wasUser(registry.KindDomain) || wasUser(registry.KindApplication) || wasUser(registry.KindOrg)
 	}
 }

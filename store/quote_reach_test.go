@@ -262,7 +262,7 @@ func TestErasureAndExportReachEveryText(t *testing.T) {
 				}
 				left := w.erase()
 				after, _ := w.look()
-				if !isExported || class == classText && len(after)+len(left) > 0 {
+				if !isExported || (class == classText && len(after)+len(left) > 0) {
 					t.Errorf("exported: %t; left in the tables %#x: redact the field in the search of its table in textTables", isExported, after)
 				}
 				if class == classKept && (!slices.Equal(before, after) || len(left) != 1) {

@@ -51,7 +51,7 @@ func (tx *ReadTx) EachDomainName(after string, fn func(name []byte) bool) {
 func (tx *ReadTx) EachSponsoredName(sponsor registry.RegistrarID, fn func(name []byte) bool) {
 	switch {
 	case !tx.HasNamesByRegistrar():
-		tx.EachDomainAfter("", func(d *registry.Domain) bool { return sponsor != "" && d.Sponsor != sponsor || fn([]byte(d.Name)) })
+		tx.EachDomainAfter("", func(d *registry.Domain) bool { return (sponsor != "" && d.Sponsor != sponsor) || fn([]byte(d.Name)) })
 	case sponsor == "":
 		tx.scanKeys(tableSponsored.key(), "", func(rest []byte) bool { return fn(skipBytes(afterSeparator(rest), placeBytes)) })
 	default:
@@ -93,7 +93,7 @@ func appendContactTexts(texts [][]byte, row []byte) [][]byte {
 			texts = append(texts, d.raw)
 		case postal, additionalEmail:
 			for part := (decoder{b: d.raw}); part.next(); {
-				if d.num == postal && (part.num == name || part.num == organization) || d.num == additionalEmail && part.num == address {
+				if (d.num == postal && (part.num == name || part.num == organization)) || (d.num == additionalEmail && part.num == address) {
 					texts = append(texts, part.raw)
 				}
 			}

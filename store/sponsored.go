@@ -34,7 +34,7 @@ func sponsoredKey(d *registry.Domain) key {
 // moveSponsored updates a domain's row in tableSponsored for a change from old to d. old is nil for
 // a new domain, and d is nil for a removed one.
 func (tx *Tx) moveSponsored(old, d *registry.Domain) {
-	if old != nil && d != nil && old.Sponsor == d.Sponsor && old.ROID == d.ROID || tx.FeatureLevel() < registry.LevelSponsorIndex {
+	if (old != nil && d != nil && old.Sponsor == d.Sponsor && old.ROID == d.ROID) || tx.FeatureLevel() < registry.LevelSponsorIndex {
 		return
 	}
 	if old == nil {

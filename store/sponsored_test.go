@@ -51,7 +51,7 @@ func TestNamesByRegistrar(t *testing.T) {
 	for tick := range 4 { // some 1250 names take three
 		view(t, st, func(tx *store.ReadTx) {
 			_, hasWork := tx.FirstTask(store.TaskSponsored)
-			if tx.HasNamesByRegistrar() != (tick == 3) || tick < 3 && !hasWork {
+			if tx.HasNamesByRegistrar() != (tick == 3) || (tick < 3 && !hasWork) {
 				t.Errorf("after %d ticks: complete %v, work %v", tick, tx.HasNamesByRegistrar(), hasWork)
 			}
 		})

@@ -164,7 +164,7 @@ func (m *txCache) getCommitted(k []byte) ([]byte, bool) {
 	}
 	value, found := m.read(k)
 	switch {
-	case found && (isHot(table(k[0])) || string(k) == appliedKey) || isMissed(table(k[0])):
+	case (found && (isHot(table(k[0])) || string(k) == appliedKey)) || isMissed(table(k[0])):
 		if len(m.hot) >= maxHotRows {
 			clear(m.hot)
 		}

@@ -58,7 +58,7 @@ func (p *Past) VariantOrigin(d *registry.Domain) registry.ROID {
 // PutVariantOrigin sets what VariantOrigin returns. The origin is empty for a domain that is purged.
 func (tx *Tx) PutVariantOrigin(d *registry.Domain, origin registry.ROID) {
 	origins := tx.variantOrigins(d)
-	if present := origins.before(time.Time{}); origin == present || present == "" && origin == d.ROID {
+	if present := origins.before(time.Time{}); origin == present || (present == "" && origin == d.ROID) {
 		return
 	}
 	origins.changes = append(origins.changes, originChange{at: tx.Now(), origin: origin})

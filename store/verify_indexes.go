@@ -255,7 +255,7 @@ func (tx *ReadTx) awaitsThaw(row key, due Due) bool {
 	}
 	_, isThawing := tx.FirstTask(TaskThaw)
 	isAnyStopped := len(tx.Frozen()) > 0 || slices.ContainsFunc(tx.TLDs(), (*registry.TLD).IsFollowing)
-	return isThawing || due.Contact != "" && isAnyStopped || tx.IsTimeStopped(due.Domain.Parent())
+	return isThawing || (due.Contact != "" && isAnyStopped) || tx.IsTimeStopped(due.Domain.Parent())
 }
 
 // VerifyIndexes compares the indexes with the objects in both directions. It calls next for each

@@ -78,7 +78,7 @@ func TestReferenceCheck(t *testing.T) {
 			if isSound := r.Resolve(tx, func() bool { return true }); isSound != (lost == nil) {
 				t.Errorf("with %s lost, the references count as sound: %t", name, isSound)
 			}
-			if !tx.has(contact) && !r.DoubtsContact("Holder") || !tx.has(host) && !r.DoubtsHost("ns.test") {
+			if (!tx.has(contact) && !r.DoubtsContact("Holder")) || (!tx.has(host) && !r.DoubtsHost("ns.test")) {
 				t.Errorf("%s is lost, but not in doubt", name)
 			}
 		})

@@ -105,7 +105,7 @@ func (tx *ReadTx) HasRelock(d *registry.Domain) bool {
 func (tx *ReadTx) IsStillReserved(row *LedgerRow) (held bool) {
 	name := registry.DomainName(row.Object)
 	if d, found := tx.Domain(name); found {
-		if d.Pending != nil && d.Pending.ReservedRow == row.Number || d.Transfer.IsPending() && d.Transfer.ReservedRow == row.Number {
+		if (d.Pending != nil && d.Pending.ReservedRow == row.Number) || (d.Transfer.IsPending() && d.Transfer.ReservedRow == row.Number) {
 			return true
 		}
 	}

@@ -68,7 +68,7 @@ func (tx *Tx) appendJournal(tld registry.DomainName, number uint64, row []byte) 
 	span.bytes += uint64(len(row))
 	keeps := func() bool { return span.bytes <= journalBytes && tx.Now().Before(span.firstAt.Add(journalAge)) }
 	for range journalTrimRows {
-		if number-span.first < journalWindow || !span.firstAt.IsZero() && keeps() {
+		if number-span.first < journalWindow || (!span.firstAt.IsZero() && keeps()) {
 			break
 		}
 		oldest, found := tx.get(journalKey(tld, span.first))

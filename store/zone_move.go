@@ -139,7 +139,7 @@ func (tx *ReadTx) Withheld(tld, owner registry.DomainName) (kept []byte) {
 	}
 	for rrs, _ := tx.Published(tld, owner); len(rrs) > 0; {
 		rrtype, record, rest := cutRecord(rrs)
-		if keepsCut && (rrtype == rrtypeNS || rrtype == rrtypeDS) || keepsGlue && (rrtype == rrtypeA || rrtype == rrtypeAAAA) {
+		if (keepsCut && (rrtype == rrtypeNS || rrtype == rrtypeDS)) || (keepsGlue && (rrtype == rrtypeA || rrtype == rrtypeAAAA)) {
 			kept = append(kept, record...)
 		}
 		rrs = rest

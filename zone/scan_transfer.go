@@ -66,4 +66,4 @@ func (t *transfer) noteRecord(rr dns.RR) {
 	t.isComplete = t.records > 1 && rr.Header().Rrtype == dns.TypeSOA
 }
 
-func (t *transfer) isCutOff() bool { return t.isCut || t.isTransfer && !t.isComplete }
+func (t *transfer) isCutOff() bool { return t.isCut || (t.isTransfer && !t.isComplete) }

@@ -122,7 +122,7 @@ func cutOwner(words []string, rrtype string) (owner string, rest []string) {
 func checkOwner(domain registry.DomainName, owner, rrtype string) error {
 	name, err := registry.ParseTypedName(owner)
 	isRelative := !strings.Contains(owner, ".") && string(name) == domain.FirstLabel()
-	if owner == "" || owner == "@" || err == nil && (name == domain || isRelative) {
+	if owner == "" || owner == "@" || (err == nil && (name == domain || isRelative)) {
 		return nil
 	}
 	reason := "the record belongs to this name, and not to " + string(domain)

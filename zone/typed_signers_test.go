@@ -82,7 +82,7 @@ func FuzzParseKeys(f *testing.F) {
 	f.Add(pasted)
 	f.Fuzz(func(t *testing.T, text string) {
 		keys, err := zone.ParseKeys("shop.example", text)
-		if (err == nil) == (len(keys) == 0) || err == nil && len(keys[0].Data) == 0 {
+		if (err == nil) == (len(keys) == 0) || (err == nil && len(keys[0].Data) == 0) {
 			t.Errorf("%q is read as %+v, %v", text, keys, err)
 		}
 	})

@@ -177,7 +177,7 @@ func (f *File) readWithLayout(text string, o Options) error {
 		tried.DecimalMark = cmp.Or(o.DecimalMark, last.DecimalMark)
 		// Column numbers fit any table, so only the table's balances can show that the numbers are
 		// right.
-		mayFit := !areNumbered(last.Columns) || o.Opening != "" && o.Closing != ""
+		mayFit := !areNumbered(last.Columns) || (o.Opening != "" && o.Closing != "")
 		if _, err := openTable(text, tried); err == nil && mayFit {
 			o = tried
 			f.note("The columns are those of the last import: %s.", strings.Join(o.Columns, ", "))
@@ -282,7 +282,7 @@ func creditorReferences(text string) (found []string) {
 // compact keeps the digits and the Latin letters, as capitals.
 func compact(text string) string {
 	return strings.Map(func(c rune) rune {
-		if c >= '0' && c <= '9' || c >= 'A' && c <= 'Z' {
+		if (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') {
 			return c
 		}
 		return -1

@@ -160,7 +160,7 @@ func TestCutTableBooksNoOtherAmounts(t *testing.T) {
 			for length := range len(whole) + 1 {
 				// Without the last ".00" the file still says the same.
 				_, err := bankfile.Read([]byte(whole[:length]), o)
-				if isWhole := length >= len(whole)-len(".00\n") && o.Opening != "" && o.Closing != ""; err == nil && !isWhole || err != nil && isWhole && length == len(whole) {
+				if isWhole := length >= len(whole)-len(".00\n") && o.Opening != "" && o.Closing != ""; (err == nil && !isWhole) || (err != nil && isWhole && length == len(whole)) {
 					t.Errorf("%q with %+v: %v", whole[:length], o, err)
 				}
 			}

@@ -160,7 +160,7 @@ func (f *File) readStatement(s *camtStatement, number uint32) error {
 		for _, p := range payments {
 			p.account, p.place = account, fmt.Sprintf("statement %s, entry %d", strings.TrimSpace(s.ID), i+1)
 			p.statement = number
-			p.isPaged = s.Page.Number > 1 || s.Page.Number == 1 && !s.Page.IsLast
+			p.isPaged = s.Page.Number > 1 || (s.Page.Number == 1 && !s.Page.IsLast)
 			if err := f.add(p); err != nil {
 				return err
 			}
@@ -199,7 +199,7 @@ func (s *camtStatement) ends(moved int64) (opening int64, last *camtBalance, err
 	if (len(openings) == 0 || s.Page.Number > 1) && len(interim) > 0 {
 		openings = slices.Concat(interim[:1], openings)
 	}
-	if (len(closings) == 0 || s.Page.Number > 0 && !s.Page.IsLast) && len(interim) > 0 {
+	if (len(closings) == 0 || (s.Page.Number > 0 && !s.Page.IsLast)) && len(interim) > 0 {
 		closings = slices.Concat(interim[len(interim)-1:], closings)
 	}
 	var mismatch error

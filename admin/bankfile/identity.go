@@ -95,7 +95,7 @@ func (ids *identities) shortID(p *payment) []byte {
 func (ids *identities) fullID(p *payment) []byte {
 	entry := p.entryMark()
 	place := p.place + "\x00" + p.part
-	if entry.reference != "" && ids.entries[entry] == 1 || ids.ownReference(p) != "" {
+	if (entry.reference != "" && ids.entries[entry] == 1) || ids.ownReference(p) != "" {
 		place = "" // A unique reference identifies the payment, wherever it stands in an overlapping file.
 	}
 	return ids.hash(fmt.Sprintf("full %q %s %s %d %q %q %d %q %q", compact(cmp.Or(p.account, p.namedAccount)), p.currency, p.day.Format(time.DateOnly), p.milli,

@@ -302,7 +302,7 @@ func (f *File) checkBalances(t *table, movements []movement) error {
 	switch {
 	case o.Opening != "" && o.Closing != "":
 		f.noteBalances("The table", opening, closing, oneLine(t.currency, 3))
-	case !o.Unchecked || !hasColumn && o.Opening+o.Closing != "":
+	case !o.Unchecked || (!hasColumn && o.Opening+o.Closing != ""):
 		return errors.New("nothing shows that the table is whole: give both the opening and the closing balance from the bank's statement, or accept the file unchecked")
 	case hasColumn:
 		f.note("The rows lead from %s to %s %s. Rows that are missing at either end would not be noticed.",

@@ -62,7 +62,7 @@ func parseGrouped(text, mark, currency string) (milli int64, isAmount bool) {
 		separator, _ := utf8.DecodeRuneInString(whole[at:])
 		groups := strings.Split(whole, string(separator))
 		for i, group := range groups {
-			if len(group) > 3 || i == 0 && (group == "" || group[0] == '0') || i > 0 && len(group) < 2 || i == len(groups)-1 && len(group) < 3 {
+			if len(group) > 3 || (i == 0 && (group == "" || group[0] == '0')) || (i > 0 && len(group) < 2) || (i == len(groups)-1 && len(group) < 3) {
 				return 0, false
 			}
 		}

@@ -28,12 +28,12 @@ func TestWhy(t *testing.T) {
 		"zone_held":       registered(func(f *clusterpb.ExplainNameResponse) { f.Published, f.ZoneHeldAtMs = nil, 1 }),
 		"":                registered(func(f *clusterpb.ExplainNameResponse) { f.Statuses = []string{"pendingDelete", "pendingRestore"} }),
 	} {
-		if got := Explain("shop.example", f); got.Reason != want || want != "" && got.Sentence == "" {
+		if got := Explain("shop.example", f); got.Reason != want || (want != "" && got.Sentence == "") {
 			t.Errorf("reason %q (%s), want %q", got.Reason, got.Sentence, want)
 		}
 		f.Wanted, f.Published, f.ZoneHeldAtMs = nil, []string{"NS ns.shop.example."}, 1
 		got := Explain("shop.example", f)
-		if want != "not_here" && got.Reason != "zone_held" || f.GetRegistered() && !strings.Contains(strings.Join(got.Evidence, " "), "statuses:") {
+		if (want != "not_here" && got.Reason != "zone_held") || (f.GetRegistered() && !strings.Contains(strings.Join(got.Evidence, " "), "statuses:")) {
 			t.Errorf("%q, while a paused zone still has the name: reason %q (%s)", want, got.Reason, got.Sentence)
 		}
 	}

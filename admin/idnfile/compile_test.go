@@ -151,7 +151,7 @@ func TestVariants(t *testing.T) {
 		for want, labels := range map[[2]bool]string{{true, true}: test.allocatable, {true, false}: test.blocked, {}: test.unrelated} {
 			for label := range strings.FieldsSeq(labels) {
 				got := [2]bool{set.Key(label) == set.Key(test.original), set.Allocates(test.original, label, "x-test")}
-				if got != want || want[0] && !set.MayHaveVariants(set.Key(label)) {
+				if got != want || (want[0] && !set.MayHaveVariants(set.Key(label))) {
 					t.Errorf("%s: %s is a variant, and allocatable: %v", test.name, label, got)
 				}
 			}

@@ -54,5 +54,5 @@ func addPlainLine(rules *idn.Ruleset, words []string) error {
 func continuesRange(description string) bool {
 	rest := strings.TrimLeft(description, ".-–… ")
 	word, _, _ := strings.Cut(rest, " ")
-	return strings.HasPrefix(description, "..") || rest != description && len(word) >= 2 && strings.Trim(word, "0123456789ABCDEFabcdef") == ""
+	return strings.HasPrefix(description, "..") || (rest != description && len(word) >= 2 && strings.Trim(word, "0123456789ABCDEFabcdef") == "")
 }

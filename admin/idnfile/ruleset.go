@@ -71,7 +71,7 @@ func (c *compiler) readRepertoire(data *element) (err error) {
 		}
 		tags := strings.Fields(e.attribute("tag"))
 		for _, entry := range c.out.Entries[len(c.sources):] {
-			if len(tags) > maxTags || len(tags) > 0 && utf8.RuneCountInString(entry.Text) != 1 {
+			if len(tags) > maxTags || (len(tags) > 0 && utf8.RuneCountInString(entry.Text) != 1) {
 				return e.errorf("a code point has at most %d tags, and a sequence has none", maxTags)
 			}
 			c.sources = append(c.sources, e)

@@ -80,7 +80,7 @@ type Disk struct {
 // Run carries out a rehearsal and returns its report. It returns the error of ctx if ctx ends
 // first.
 func Run(ctx context.Context, job *Job, newNode NewNode) (_ *calendar.Report, err error) {
-	if job.Days > MaxDays || job.Days < 0 || job.Days == 0 && job.Upgrade == nil {
+	if job.Days > MaxDays || job.Days < 0 || (job.Days == 0 && job.Upgrade == nil) {
 		return nil, fmt.Errorf("%d days cannot be rehearsed: give 1 to %d", job.Days, MaxDays)
 	}
 	scratch, err := store.Open(job.Dir)

@@ -156,7 +156,7 @@ func (r *run) liveDay(number int) {
 	r.measureJournals()
 	r.report.LogBytes = append(r.report.LogBytes, r.logBytes)
 	r.logBytes = 0
-	if number == r.job.Days || number > 0 && number%max(minDaysBetweenSizes, r.job.Days/sizesOfRun) == 0 {
+	if number == r.job.Days || (number > 0 && number%max(minDaysBetweenSizes, r.job.Days/sizesOfRun) == 0) {
 		r.measure()
 	}
 }

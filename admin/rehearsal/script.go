@@ -143,7 +143,7 @@ func splitWords(line string) (words, written []string, err error) {
 	var quote rune
 	for _, c := range line + " " {
 		switch {
-		case quote == 0 && (unicode.IsSpace(c) || c == '#' && len(raw) == 0):
+		case quote == 0 && (unicode.IsSpace(c) || (c == '#' && len(raw) == 0)):
 			if len(raw) > 0 {
 				words = append(words, string(word))
 				written = append(written, string(raw))

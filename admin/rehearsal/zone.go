@@ -131,7 +131,7 @@ func (z *zoneWatch) pick(tx *store.ReadTx, p *fsmpb.ZonePublish) (sampled []*fsm
 		isSigned := false
 		caches.EachSignature(c.GetRrs(), func(_ uint16, signedTTL uint32) { ttl, isSigned = max(ttl, signedTTL), true })
 		count := len(owners) + added[c.GetNsec3()]
-		if isSigned && (count < sampleOwners || ttl > z.longestTTL && count < 2*sampleOwners) {
+		if isSigned && (count < sampleOwners || (ttl > z.longestTTL && count < 2*sampleOwners)) {
 			sampled = append(sampled, c)
 			z.longestTTL = max(z.longestTTL, ttl)
 			added[c.GetNsec3()]++

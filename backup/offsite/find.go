@@ -208,7 +208,7 @@ func (f *finder) heads(ctx context.Context, names []string) (heads []*Manifest) 
 	for _, name := range names {
 		chain := path.Dir(name)
 		tries[chain]++
-		if seen[chain] || tries[chain] > maxBadHeads && !strings.HasSuffix(name, "-000"+manifestSuffix) {
+		if seen[chain] || (tries[chain] > maxBadHeads && !strings.HasSuffix(name, "-000"+manifestSuffix)) {
 			continue
 		}
 		if m, err := f.manifest(ctx, name); err == nil {
@@ -226,7 +226,7 @@ func (f *finder) heads(ctx context.Context, names []string) (heads []*Manifest) 
 func competing(heads []*Manifest) (rivals []*Manifest) {
 	for _, m := range heads {
 		isListed := slices.ContainsFunc(rivals, func(r *Manifest) bool { return r.RestoredAt.Equal(m.RestoredAt) })
-		if len(rivals) == 0 || !isListed && m.Info.StateAt.After(heads[0].RestoredAt) {
+		if len(rivals) == 0 || (!isListed && m.Info.StateAt.After(heads[0].RestoredAt)) {
 			rivals = append(rivals, m)
 		}
 	}

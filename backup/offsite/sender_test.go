@@ -110,7 +110,7 @@ func (w *world) killAfter(steps int, isNode bool) (wasKilled bool) {
 		s = w.start("n1")
 	}
 	w.requireRestores(Choice{}, w.send(s))
-	if w.has(old.chain()) || !isNode && len(w.stored("*")) != 1 {
+	if w.has(old.chain()) || (!isNode && len(w.stored("*")) != 1) {
 		w.Fatalf("killed after %d steps: the storage is left with %v", steps, w.stored("*"))
 	}
 	return err != nil

@@ -65,7 +65,7 @@ func TestADownloadThatBreaksOffIsRepeated(t *testing.T) {
 				}
 			})
 			content, err := from.Get(t.Context(), Object{Name: "piece"})
-			if (err == nil) != wantsContent || err == nil && string(content) != "halfhalf" {
+			if (err == nil) != wantsContent || (err == nil && string(content) != "halfhalf") {
 				t.Errorf("got %q, %v", content, err)
 			}
 		})

@@ -28,7 +28,7 @@ func TestS3NeedsAWholeLoginOfItsOwn(t *testing.T) {
 		"me:hunter2\n": true, "me\r\nhunter2\r\n": true, "": false, "hunter2": false, ":hunter2": false, "me = hunter2": false,
 	} {
 		err := Config{Destination: "https://127.0.0.1/bucket/prefix", Login: login}.Check()
-		if (err == nil) != isGood || err != nil && strings.Contains(err.Error(), "hunter2") {
+		if (err == nil) != isGood || (err != nil && strings.Contains(err.Error(), "hunter2")) {
 			t.Errorf("login %q: %v", login, err)
 		}
 	}

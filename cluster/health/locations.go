@@ -16,7 +16,7 @@ type Locations map[string]*clusterpb.Location
 func (l Locations) RoundTrip(a, b string) time.Duration {
 	there := l[a].GetRoundTripMicroseconds()[b]
 	back := l[b].GetRoundTripMicroseconds()[a]
-	if there == 0 || back != 0 && back < there {
+	if there == 0 || (back != 0 && back < there) {
 		there = back
 	}
 	return time.Duration(there) * time.Microsecond

@@ -26,7 +26,7 @@ func TestTrustFitsTheFiles(t *testing.T) {
 		"an authority whose key is no more": {[][]byte{foreign}, [][]byte{own}},
 	} {
 		got := creds.FittingTrust(tt.state)
-		if len(got) != len(tt.want) || len(got) > 0 && !bytes.Equal(got[0], tt.want[0]) {
+		if len(got) != len(tt.want) || (len(got) > 0 && !bytes.Equal(got[0], tt.want[0])) {
 			t.Errorf("%s: %d authorities instead of the state's, want %d", name, len(got), len(tt.want))
 		}
 		if err := creds.Trust(tt.state); err != nil {

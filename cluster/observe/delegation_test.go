@@ -83,7 +83,7 @@ func TestDelegationIsCompared(t *testing.T) {
 			child.Keys = nil
 		}
 		findings := child.Compare(&observe.Delegation{DS: c.ds, Servers: servers(c.servers), HasServers: c.servers != ""}, c.reach)
-		if summary(findings) != c.want || c.text != "" && !strings.Contains(findings[0].GetText()+findings[0].GetCommand(), c.text) {
+		if summary(findings) != c.want || (c.text != "" && !strings.Contains(findings[0].GetText()+findings[0].GetCommand(), c.text)) {
 			t.Errorf("%s: got %v, want %q with %q", name, findings, c.want, c.text)
 		}
 	}

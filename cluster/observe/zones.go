@@ -46,7 +46,7 @@ func (z *Zones) Check(tx *store.ReadTx, answer Answerer, machineNow time.Time) [
 	var failures []string
 	for _, tld := range tx.TLDs() {
 		shown, err := dnssec.ReadShown(tx, tld.Name, "")
-		if err == nil && len(shown.Tags) == 0 || tx.IsBeingRemoved(tld.Name) {
+		if (err == nil && len(shown.Tags) == 0) || tx.IsBeingRemoved(tld.Name) {
 			continue
 		}
 		seen := before[tld.Name]

@@ -41,13 +41,13 @@ func TestSweep(t *testing.T) {
 		for _, rt := range routes() {
 			isOfRequest := strings.Contains(rt.Path, "{reference}")
 			isAboutOne := isOfRequest || strings.Contains(rt.Path, "{name}") || strings.Contains(rt.Path, "{id}")
-			if isAboutOne != (rt.Access > loggedIn) || slices.Contains(open, rt.Path) && rt.Access != public {
+			if isAboutOne != (rt.Access > loggedIn) || (slices.Contains(open, rt.Path) && rt.Access != public) {
 				t.Errorf("%s has the access %d", rt.Path, rt.Access)
 			}
 			for _, about := range [][2]string{{"shop.example", "holder"}, {"bert.example", "bert"}, {"far.example", "holder-far"}, {"far.other", "none"}} {
 				path := strings.NewReplacer("{name}", about[0], "{id}", about[1], "{reference}", cmp.Or(requests[about[0]], registry.RequestReference("none")), "{$}", "").Replace(rt.Path)
 				below, isOfName := strings.CutPrefix(rt.Path, "/names/{name}")
-				mayOpen := !isAboutOne || !isOfName && strings.TrimSuffix(about[1], "-far") == id
+				mayOpen := !isAboutOne || (!isOfName && strings.TrimSuffix(about[1], "-far") == id)
 				if isOfRequest {
 					mayOpen = about[1] == id
 				}

@@ -70,7 +70,7 @@ func (v *visit) lookupPage(name registry.DomainName, isAddress bool) (*page, err
 		}}}}}
 	switch {
 	case name == "":
-	case a.Domain == nil || a.Registrable != name && !isAddress:
+	case a.Domain == nil || (a.Registrable != name && !isAddress):
 		// somebody who pastes an address means the registered domain, not the host name in it
 		p.Status, p.Sections = http.StatusNotFound, append(p.Sections, v.notRegistered(a, name))
 	default:

@@ -67,7 +67,7 @@ func (v *visit) listedRequest(own invoice.SiteCustomer, p *registry.PaymentReque
 // asked for.
 func (v *visit) itemTexts(p *registry.PaymentRequest, b *invoice.Bill) (lines []string) {
 	for _, item := range p.Items {
-		if slices.Contains(b.Items, item) || len(b.Items) == 0 && (item.State == registry.ItemDone || !p.Has(registry.ItemDone)) {
+		if slices.Contains(b.Items, item) || (len(b.Items) == 0 && (item.State == registry.ItemDone || !p.Has(registry.ItemDone))) {
 			lines = append(lines, v.itemText(&item, p.Currency))
 		}
 	}

@@ -76,7 +76,7 @@ func TestRegistriesTakeTurnsAndComeBack(t *testing.T) {
 	k, ctx, later := keeperOfOne(t), t.Context(), time.Date(2028, 1, 1, 0, 0, 0, 0, time.UTC)
 	look := func(id registry.RegistrarID, want error) {
 		t.Helper()
-		if o, err := k.Status(ctx, id); !errors.Is(err, want) || err == nil && !o.Now.Equal(later) {
+		if o, err := k.Status(ctx, id); !errors.Is(err, want) || (err == nil && !o.Now.Equal(later)) {
 			t.Fatalf("%s: %+v, %v; want %v", id, o, err, want)
 		}
 	}

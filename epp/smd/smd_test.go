@@ -90,7 +90,7 @@ func inCommand(document string) ([]byte, error) {
 // check wants a refusal with the words, or none for "", in both forms of a mark.
 func (c *clearinghouse) check(t *testing.T, document, label, want string) {
 	t.Helper()
-	if err := c.judge(encoded(document), label); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+	if err := c.judge(encoded(document), label); (err == nil) != (want == "") || (err != nil && !strings.Contains(err.Error(), want)) {
 		t.Errorf("encoded: got %v, want %q", err, want)
 	}
 	if strings.Contains(document, "<!DOCTYPE") {

@@ -65,7 +65,7 @@ func (m *importer) recordOtherUsers() error {
 
 // predict notes the records that a domain or host would have.
 func (m *importer) predict(r *record, a answer) {
-	if m.summary.Zone == nil || !m.predictsZone() || r.kind() != registry.KindDomain && r.kind() != registry.KindHost {
+	if m.summary.Zone == nil || !m.predictsZone() || (r.kind() != registry.KindDomain && r.kind() != registry.KindHost) {
 		return
 	}
 	next := a.forecast
@@ -136,7 +136,7 @@ func (m *importer) noteDelegation(r *fsmpb.ImportedObject) {
 func (m *importer) recordPublished(r *zone.Record) {
 	text := recordText(r)
 	tld := m.TLDs[m.levelOf(string(r.Owner))]
-	if text == "" || tld == nil || !m.summary.Zone.hadDelegations(tld.Name) && !m.isCompared(r.Server) {
+	if text == "" || tld == nil || (!m.summary.Zone.hadDelegations(tld.Name) && !m.isCompared(r.Server)) {
 		return
 	}
 	object := groupKey(registry.KindDomain, m.superordinate(string(r.Owner)))

@@ -38,7 +38,7 @@ func (r *record) setDeadline(field, value string) bool {
 	}
 	p, err := url.ParseQuery(value)
 	// the deadline of a redirected name has no hold_at
-	if err != nil || !p.Has("fields") || !p.Has("requested_at") || !p.Has("hold_at") && !p.Has("set_at") {
+	if err != nil || !p.Has("fields") || !p.Has("requested_at") || (!p.Has("hold_at") && !p.Has("set_at")) {
 		r.fail(field, value, "a deadline such as fields=name+email&requested_at=2027-03-01&hold_at=2027-03-15")
 		return true
 	}

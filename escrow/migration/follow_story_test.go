@@ -121,7 +121,7 @@ func startResolver(lab *dnslab.Lab, clusters []cluster, now time.Time, names int
 		for i := range names {
 			for _, name := range []string{string(nameOf(i)), "not-cached-" + port + "-" + string(nameOf(i))} {
 				answer := must(dnslab.Ask(dnslab.Resolver, name+".", dns.TypeDS))
-				if answer.Rcode == dns.RcodeServerFailure || len(answer.Answer) > 0 && !answer.AuthenticatedData {
+				if answer.Rcode == dns.RcodeServerFailure || (len(answer.Answer) > 0 && !answer.AuthenticatedData) {
 					t.Fatalf("not validated: %v\n%s", answer, root.Log())
 				}
 				b.WriteString(dns.RcodeToString[answer.Rcode] + "\n")

@@ -15,7 +15,7 @@ func (m *importer) zoneDeletionsAtLevel8(f *mirror) ([]string, error) {
 		return nil, nil
 	}
 	contacts, err := m.Follower.List(m.ctx, &followed.Request{TLD: f.tld.Name, List: followed.Contacts})
-	if err != nil || len(contacts.Items) == 0 && f.tld.Following.Deposit == "" {
+	if err != nil || (len(contacts.Items) == 0 && f.tld.Following.Deposit == "") {
 		return nil, err
 	}
 	const text = "The zone file would delete %d names of .%s, which may only be on hold or lack name servers. " +

@@ -64,7 +64,7 @@ func (m *importer) continueLast(chain []*deposit) []*deposit {
 	m.mirror = &mirror{tld: tld, continues: last, newNames: map[string]string{}}
 	for _, d := range chain {
 		wasInterrupted := d.watermark.After(tld.Following.AsOf) && !d.watermark.After(tld.Following.RunAsOf)
-		if d.id == last && d.resend != tld.Following.Resend || wasInterrupted && d.resend > 0 {
+		if (d.id == last && d.resend != tld.Following.Resend) || (wasInterrupted && d.resend > 0) {
 			m.obstruct("%s cannot take back what another version of the deposit %s has changed: name the full deposit before it too, and all between them", d.file, d.id)
 		}
 	}

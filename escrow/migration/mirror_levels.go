@@ -31,7 +31,7 @@ func (m *importer) mirrorOf(r *record) *mirror {
 // concerns reports whether a TLD is to get the record. Names of any level may use a contact, and an
 // earlier run for any one level may have brought a host that is deleted now.
 func (m *importer) concerns(f *mirror, r *record) bool {
-	return r.kind() == registry.KindContact || r.kind() == registry.KindHost && r.GetIsRemoved() || m.mirrorOf(r) == f
+	return r.kind() == registry.KindContact || (r.kind() == registry.KindHost && r.GetIsRemoved()) || m.mirrorOf(r) == f
 }
 
 // askMirrors sends each record to the following TLDs that it concerns, and merges their answers

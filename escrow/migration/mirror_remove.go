@@ -82,7 +82,7 @@ func (m *importer) listStored(f *mirror) error {
 // resolveAbsent deals with the records of an object that the source does not have.
 func (m *importer) resolveAbsent(records []*record) {
 	at := slices.IndexFunc(records, func(r *record) bool {
-		return r.role == roleHeld || r.role == roleDeletion && m.isDifferential() && m.rank(r) > 0
+		return r.role == roleHeld || (r.role == roleDeletion && m.isDifferential() && m.rank(r) > 0)
 	})
 	if at < 0 {
 		return
@@ -119,7 +119,7 @@ func (m *importer) withoutStored(records []*record) []*record {
 	}
 	r := records[last]
 	if last == 0 {
-		if !m.complete[registry.KindHost] || m.isLimitedToZone() && !m.delegations.isUsed[r.GetKey()] {
+		if !m.complete[registry.KindHost] || (m.isLimitedToZone() && !m.delegations.isUsed[r.GetKey()]) {
 			r.Untold = uint32(core.FactAddresses)
 		}
 		m.keep(m.absent.add(r.group(), r))

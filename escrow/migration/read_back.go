@@ -201,7 +201,7 @@ func (m *importer) readPublished() error {
 		if whyNot != "" {
 			m.report(findingZone, nil, "", fmt.Sprintf("the zone of .%s does not have all changes: %s", tld, whyNot))
 		}
-		if err == nil && (isCompared || compared != nil && m.DryRun) { // names of any TLD may need glue
+		if err == nil && (isCompared || (compared != nil && m.DryRun)) { // names of any TLD may need glue
 			err = m.Registry.EachPublished(m.ctx, tld, take)
 		}
 		if err != nil {

@@ -211,7 +211,7 @@ func (m *importer) sendDomains() error {
 		}
 		// A new name without a status is published just as it was imported, so a large import need
 		// not sort such names for the comparison of zones.
-		mayDiffer := outcome != core.ImportCreated || !m.DryRun && len(r.GetStatuses()) > 0
+		mayDiffer := outcome != core.ImportCreated || (!m.DryRun && len(r.GetStatuses()) > 0)
 		if name := registry.DomainName(r.GetKey()); mayDiffer && m.isCompared(name) {
 			m.noteRecord(name, "", isStored)
 		}

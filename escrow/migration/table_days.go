@@ -72,7 +72,7 @@ func (d days) objectInUTC(object *fsmpb.ImportedObject) *fsmpb.ImportedObject {
 // isConflict reports whether an object is refused, or stays with other data than the files have.
 func (a answer) isConflict() bool {
 	isOtherData := func(remark *fsmpb.FieldError) bool { return core.ImportLoss(remark.GetField()) == core.LossOtherData }
-	return a.outcome == core.ImportRefused || !a.isChange() && slices.ContainsFunc(a.remarks, isOtherData)
+	return a.outcome == core.ImportRefused || (!a.isChange() && slices.ContainsFunc(a.remarks, isOtherData))
 }
 
 // askAboutBothDates is askRegistry for objects that an earlier release may have imported.

@@ -144,7 +144,7 @@ func (s *Tables) guess(kind registry.ObjectKind, fits func(clue) bool) string {
 		if !hasField(kind, c.field) || !fits(c) {
 			continue
 		}
-		if c.field == "name_servers" && len(s.Zones) > 0 || strings.HasPrefix(c.field, holderPrefix) && s.Contacts != "" {
+		if (c.field == "name_servers" && len(s.Zones) > 0) || (strings.HasPrefix(c.field, holderPrefix) && s.Contacts != "") {
 			return ""
 		}
 		return c.field
@@ -173,7 +173,7 @@ func isPlainHeading(kind registry.ObjectKind, field, heading string) bool {
 	}
 	var words []string
 	for _, c := range clues(kind) {
-		if c.field == field || field == "registrant" && c.field == holderPrefix+"name" {
+		if c.field == field || (field == "registrant" && c.field == holderPrefix+"name") {
 			words = append(words, c.heading)
 		}
 	}

@@ -43,7 +43,7 @@ func (t *table) holderColumns() *table {
 func (m *importer) foundHolder(holder *table, domain *record, values []string) {
 	isDescribed := false
 	for i, value := range values {
-		isDescribed = isDescribed || len(holder.fields[i]) > 0 && isFilled(value)
+		isDescribed = isDescribed || (len(holder.fields[i]) > 0 && isFilled(value))
 	}
 	if !isDescribed {
 		if domain.GetDomain().GetRegistrant() == "" {

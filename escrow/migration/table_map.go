@@ -254,7 +254,7 @@ func (w *tableMap) columnFields(kind registry.ObjectKind, headings []string) [][
 		}
 	}
 	for i, heading := range headings {
-		field := strings.Join(strings.FieldsFunc(strings.ToLower(heading), func(c rune) bool { return unicode.IsSpace(c) && c != '\t' || c == '-' }), "_")
+		field := strings.Join(strings.FieldsFunc(strings.ToLower(heading), func(c rune) bool { return (unicode.IsSpace(c) && c != '\t') || c == '-' }), "_")
 		if len(fields[i]) == 0 && !isMapped[field] && hasField(kind, field) && !w.ignores(kind, heading) {
 			fields[i] = []string{field}
 		}

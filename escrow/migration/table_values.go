@@ -100,7 +100,7 @@ func (m *importer) wholePhone(r *record, number string) (whole, doubt string) {
 	lengths := strings.Fields(m.defaults["phone_digits"])
 	trunk, hasTrunk := m.defaults["trunk_prefix"]
 	national := strings.TrimSpace(strings.ReplaceAll(strings.ReplaceAll(number, "(", ""), ")", " "))
-	if code == "" || !r.isDomestic(m.defaults) || strings.HasPrefix(national, "00") || !hasTrunk && strings.HasPrefix(national, "0") {
+	if code == "" || !r.isDomestic(m.defaults) || strings.HasPrefix(national, "00") || (!hasTrunk && strings.HasPrefix(national, "0")) {
 		return number, ""
 	}
 	whole = "+" + code + " " + strings.TrimPrefix(national, trunk)

@@ -109,7 +109,7 @@ func (m *importer) reportRecord(o *ownerRecords, text string, isNew bool) {
 	case kind == "NS" && !m.tlds[level]:
 		finding = findingZone
 		advice = "; the files have no names of ." + string(level) + ": import those too"
-	case kind == "NS" && (isNew && !m.DryRun || o.hasMark(isStored)):
+	case kind == "NS" && ((isNew && !m.DryRun) || o.hasMark(isStored)):
 		finding = findingZone
 		advice = "; for its statuses and name servers see: cadastre show " + shellword.Quote(o.name)
 	case kind == "NS":
@@ -164,7 +164,7 @@ func (m *importer) howToKeep(owner, kind string) string {
 	isApex := m.TLDs[registry.DomainName(owner)] != nil
 	above := m.superordinate(owner)
 	isDelegable := !isApex && above != "" && !isSpecialOwner(above)
-	isPublishable := kind == "TXT" || (isAddress(kind) || kind == "MX" || kind == "SRV") && strings.Contains(owner, ".")
+	isPublishable := kind == "TXT" || ((isAddress(kind) || kind == "MX" || kind == "SRV") && strings.Contains(owner, "."))
 	isPublishable = isPublishable && !strings.HasPrefix(owner, "*.")
 	delegate := "put the records at and below " + above + " into a zone on other name servers, and delegate that name to them"
 	switch {

@@ -127,7 +127,7 @@ func (m *importer) readDelegations(file string, origin registry.DomainName) (*Ol
 func (m *importer) beginZone(first *zone.Record, origin registry.DomainName) (*OldZone, error) {
 	d := m.delegations
 	z := &OldZone{TLD: origin, Serial: first.Serial}
-	if first.IsSOA() && (origin == "" || d.source == nil || m.TLDs[origin] != nil && origin.IsBelow(first.Owner)) {
+	if first.IsSOA() && (origin == "" || d.source == nil || (m.TLDs[origin] != nil && origin.IsBelow(first.Owner))) {
 		z.TLD = first.Owner
 	}
 	switch {
@@ -184,7 +184,7 @@ func (m *importer) takeZoneRecord(z *OldZone, at *record, r *zone.Record) {
 	default:
 		d.hasNames[r.Owner.Parent()] = true
 	}
-	if r.Server.IsBelow(z.TLD) || d.source == nil && m.levelOf(string(r.Server)) != "" { // another file may have its address
+	if r.Server.IsBelow(z.TLD) || (d.source == nil && m.levelOf(string(r.Server)) != "") { // another file may have its address
 		d.isUsed[string(r.Server)] = true
 	}
 	if tld := registry.DomainName(name).Parent(); d.source == nil && m.TLDs[tld] != nil && !m.parents[tld] {
@@ -228,7 +228,7 @@ func (m *importer) withDelegation(row *record, records []*record) *record {
 		inZone = row.sibling(registry.KindDomain, row.GetKey(), roleZone)
 	}
 	level := m.levelOf(inZone.GetKey())
-	if row == nil && (m.isLeftOut(level) || !m.parents[level] && level == registry.DomainName(inZone.GetKey()).Parent()) {
+	if row == nil && (m.isLeftOut(level) || (!m.parents[level] && level == registry.DomainName(inZone.GetKey()).Parent())) {
 		return nil
 	}
 	isRegistered := m.trimDelegation(inZone)

@@ -103,7 +103,7 @@ func unpack(sealed io.Reader, with Keys, isSigned bool, fn func(name string, fil
 	if err != nil {
 		return err
 	}
-	if rest, _ := in.Peek(startBytes); isArmoured(rest) || packets == io.Reader(in) && len(rest) > maxUnreadBytes {
+	if rest, _ := in.Peek(startBytes); isArmoured(rest) || (packets == io.Reader(in) && len(rest) > maxUnreadBytes) {
 		return fmt.Errorf("%w: more follows the end of the message; keep each deposit in a file of its own", ErrDecryption)
 	}
 	return nil

@@ -69,7 +69,7 @@ func checkBankPayment(k *core.Checker, p *fsmpb.BankPayment, seenIDs map[string]
 		k.Require(isValid, "creditor_references", "", "want references by ISO 11649, without spaces")
 	}
 	for _, text := range []string{p.GetPayer(), p.GetText()} {
-		isShortLine := text == "" || core.IsLine(text) && len(text) <= MaxBankTextBytes
+		isShortLine := text == "" || (core.IsLine(text) && len(text) <= MaxBankTextBytes)
 		k.Require(isShortLine, "text", "", "a payer and a text are each one line of at most %d bytes", MaxBankTextBytes)
 	}
 

@@ -91,7 +91,7 @@ func areNear(a, b time.Time) bool { return a.Sub(b).Abs() <= handDays*core.Day }
 // shareDay reports whether two payments are in one currency and of one day, in the registry's time zone or in the bank's.
 func shareDay(a, b *store.BankPayment) bool {
 	isOn := func(day time.Time) bool { return day.Equal(b.Day) || day.Equal(b.WrittenDay) }
-	return a.Currency == b.Currency && (isOn(a.Day) || !a.WrittenDay.IsZero() && isOn(a.WrittenDay))
+	return a.Currency == b.Currency && (isOn(a.Day) || (!a.WrittenDay.IsZero() && isOn(a.WrittenDay)))
 }
 
 // areAlike reports whether payments of two statements may be the same transfer, or a batch and a part of it.

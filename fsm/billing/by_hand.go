@@ -91,7 +91,7 @@ func importedLike(tx *store.ReadTx, from payer, h payment, first, last time.Time
 			if p.IsByHand {
 				continue
 			}
-			isOfPayer := p.PaidFor() == from.name() || p.Customer != 0 && p.Customer == from.customer()
+			isOfPayer := p.PaidFor() == from.name() || (p.Customer != 0 && p.Customer == from.customer())
 			hasAmount := p.Amount == h.amount || p.Batch == h.amount
 			if p.Row != 0 && isOfPayer && hasAmount {
 				rows = append(rows, p.Row)

@@ -81,7 +81,7 @@ func TestLostChargesTakeBackOnlyTheTaxThatIsLeft(t *testing.T) {
 		resumeFrom(w, lost)
 		w.Read(func(tx *store.ReadTx) error {
 			note, err := invoice.Read(tx, "", "INV-000003")
-			if (err == nil) != (wantTax != "") || err == nil && (note.Invoice.Tax != wantTax || note.Invoice.Undoes != "INV-000001" || note.ConvertedTax.Rate != "24.335") {
+			if (err == nil) != (wantTax != "") || (err == nil && (note.Invoice.Tax != wantTax || note.Invoice.Undoes != "INV-000001" || note.ConvertedTax.Rate != "24.335")) {
 				t.Errorf("after a credit of %d: %+v, %v", credited, note, err)
 			}
 			return nil

@@ -359,7 +359,7 @@ func checkRecoveredTax(k *core.Checker, lost *fsmpb.RecoveredInvoice) bool {
 		return hasOneRate(lost)
 	}
 	k.Count("sums", len(lost.GetSums()), maxRecoveredSums)
-	isNamed := lost.GetUndoes() == "" || isNumberText(lost.GetUndoes()) && lost.GetCorrects() == ""
+	isNamed := lost.GetUndoes() == "" || (isNumberText(lost.GetUndoes()) && lost.GetCorrects() == "")
 	k.Require(isNamed, "undoes", lost.GetUndoes(), "this is no number of an invoice, or the document also corrects one")
 	if lost.GetTaxCurrency()+lost.GetExchangeRate() != "" {
 		checkTaxCurrency(k, "tax_currency", lost.GetTaxCurrency())
@@ -399,7 +399,7 @@ func deductRecovered(ctx *core.Context, books *store.Books, invoice *store.Invoi
 		month = max(month, c.Month)
 		// For the account that is under way, the new line comes after all that was read.
 		order := cmp.Or(cmp.Compare(invoice.Registrar, c.Account.Registrar), cmp.Compare(invoice.Currency, c.Account.Currency))
-		isAccountClosed := order < 0 || order == 0 && len(c.Line) == 0
+		isAccountClosed := order < 0 || (order == 0 && len(c.Line) == 0)
 		if month == c.Month && isAccountClosed {
 			month = month.Add(1)
 		}

@@ -76,7 +76,7 @@ func importedByReference(tx *store.ReadTx, id registry.RegistrarID, h payment, f
 func isOtherReference(reference string, p *store.BankPayment) bool {
 	form := func(text string) string {
 		return strings.Map(func(c rune) rune {
-			if strings.ContainsRune(core.DecimalDigits+core.CapitalLetters, c) || c >= 'a' && c <= 'z' {
+			if strings.ContainsRune(core.DecimalDigits+core.CapitalLetters, c) || (c >= 'a' && c <= 'z') {
 				return 'x'
 			}
 			return c

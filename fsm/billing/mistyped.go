@@ -18,7 +18,7 @@ const referenceDigits = registry.RequestReferenceLength - len("RF")
 // need not be of any request. References that the payment is known to quote are left out.
 func NearReferences(p *store.BankPayment) (near []string) {
 	text := strings.Map(func(c rune) rune {
-		if c >= '0' && c <= '9' || c >= 'a' && c <= 'z' {
+		if (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') {
 			return c
 		}
 		return -1

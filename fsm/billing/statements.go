@@ -92,7 +92,7 @@ func gapBefore(all []store.BankBalances, at int) (before store.BankBalances, isM
 		isSameDay := other.Day.Equal(b.Day)
 		hasSameBeginning := isSameDay && other.Opening == b.Opening
 		hasSameEnd := isSameDay && other.Closing == b.Closing && other.Page == 0
-		isEarlier := !isSameDay || other.Page != 0 && other.Page < b.Page
+		isEarlier := !isSameDay || (other.Page != 0 && other.Page < b.Page)
 		switch {
 		case hasSameBeginning:
 			continue

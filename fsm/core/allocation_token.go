@@ -105,9 +105,9 @@ func (k *Checker) allocationTokenCreate(c *fsmpb.AllocationTokenCreate) {
 	k.Require(money.Of(c.GetPriceMinor()).IsBetween(money.Amount{}, money.Of(maxTokenPriceMinor)), "price", registry.HundredthsText(c.GetPriceMinor()),
 		"a price is not negative, nor beyond all measure")
 	k.Require(c.GetDiscountPercent() <= policy.MaxDiscountPercent, "discount", fmt.Sprint(c.GetDiscountPercent()), "a discount is at most 100 per cent")
-	k.Require(!c.GetIncludesPremium() || c.GetTld() != "" && (c.PriceMinor != nil || c.GetDiscountPercent() > 0), "premium", "",
+	k.Require(!c.GetIncludesPremium() || (c.GetTld() != "" && (c.PriceMinor != nil || c.GetDiscountPercent() > 0)), "premium", "",
 		"only the price or the discount of a token for a whole TLD can be extended to premium names")
-	k.Require(!c.GetAuction() || c.GetName() != "" && !c.GetUnlimited(), "auction", "", "a winner's token is for one name and one use")
+	k.Require(!c.GetAuction() || (c.GetName() != "" && !c.GetUnlimited()), "auction", "", "a winner's token is for one name and one use")
 	k.Require(c.PriceMinor == nil || c.GetDiscountPercent() == 0, "discount", "", "a token has a price or a discount, not both")
 }
 

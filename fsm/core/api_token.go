@@ -104,7 +104,7 @@ func isTokenForOther(command Command) bool {
 func (k *Checker) apiTokenCreate(c *fsmpb.APITokenCreate) {
 	k.loginOwner(c.GetRegistrar(), c.GetName())
 	k.SHA256("token", c.GetTokenSha256())
-	k.Require(c.GetLabel() == "" || len(c.GetLabel()) <= 64 && IsLine(c.GetLabel()), "label", "", "a label is one line of at most 64 bytes")
+	k.Require(c.GetLabel() == "" || (len(c.GetLabel()) <= 64 && IsLine(c.GetLabel())), "label", "", "a label is one line of at most 64 bytes")
 	k.Require(c.GetLifetimeSeconds() > 0 && c.GetLifetimeSeconds() <= registry.MaxAPITokenDays*24*3600,
 		"expires", "", "a token lasts between a second and five years")
 	k.Count("from", len(c.GetNetworks()), maxAPITokenNetworks)

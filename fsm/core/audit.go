@@ -15,7 +15,7 @@ import (
 func recordClusterChange(tx *store.Tx, command Command, proposal uint64) {
 	isOperator := command.GetActor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR
 	isByPerson := isOperator || command.GetActor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OFFLINE || personOrAgent(command.GetActor()) != ""
-	if traits := command.row.Traits; traits.Has(isNeverAudited) || !isByPerson && !traits.Has(isAlwaysAudited) {
+	if traits := command.row.Traits; traits.Has(isNeverAudited) || (!isByPerson && !traits.Has(isAlwaysAudited)) {
 		return
 	}
 	subject := storedTarget(&tx.ReadTx, command)

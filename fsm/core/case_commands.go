@@ -106,7 +106,7 @@ func (*Context) effectsOfCaseAction(command Command) Effect {
 func (r *Context) isCaseActionInForce(_ *registry.Proposal, command Command) bool {
 	c := command.GetCaseAct()
 	file, found := r.tx.CaseFile(c.GetId())
-	return found && file.ClosedAt.IsZero() && (c.GetHold() && file.Holds || c.GetRedirect() != nil && file.Redirect != nil)
+	return found && file.ClosedAt.IsZero() && ((c.GetHold() && file.Holds) || (c.GetRedirect() != nil && file.Redirect != nil))
 }
 
 // widenedCase returns the existing case to which the command adds names. It returns nil if the case

@@ -162,7 +162,7 @@ func (r *Context) caseRelease(c *fsmpb.CaseRelease) (*fsmpb.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.GetLock() && !file.Locks || c.GetHold() && !file.Holds || c.GetRedirect() && file.Redirect == nil {
+	if (c.GetLock() && !file.Locks) || (c.GetHold() && !file.Holds) || (c.GetRedirect() && file.Redirect == nil) {
 		return nil, Refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the case has not taken this action; see: cadastre case show")
 	}
 	file.Locks = file.Locks && !c.GetLock()

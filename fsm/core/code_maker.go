@@ -31,7 +31,7 @@ func (r *Context) endCodesBeyondRoles(set *registry.Person, hadTLDs []registry.D
 	losesTLD := set.Registrar == "" && len(set.TLDs) > 0 && (len(hadTLDs) == 0 || slices.ContainsFunc(hadTLDs, isLost))
 	for _, maker := range r.tx.CodeMakers() {
 		person, found := r.tx.StaffPerson(maker.Name)
-		if !r.mayMakeCodes(maker) || losesTLD && maker.Registrar == "" && found && person.Name == set.Name {
+		if !r.mayMakeCodes(maker) || (losesTLD && maker.Registrar == "" && found && person.Name == set.Name) {
 			r.endCodesMadeBy(maker.Registrar, maker.Name)
 		}
 	}

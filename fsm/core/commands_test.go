@@ -38,7 +38,7 @@ func openQuestions(command Command) (open []string) {
 	need(row.From&FromPerson == 0 || row.Person != nil, "Person: which of a registrar's people may send it")
 	need(!isOfOperators || (second.neverBecause != "") != (second.Request != "" && second.Version != nil),
 		"Second: either Never(reason), or the request and version of its proposal")
-	need(second.neverBecause == "" || second.Groups == nil && second.Later == nil, "Second: no groups or later effects for what never waits")
+	need(second.neverBecause == "" || (second.Groups == nil && second.Later == nil), "Second: no groups or later effects for what never waits")
 	if row.Relay.allows != nil && row.Relay.node == nil && row.Relay.allows(Command{}) {
 		for _, name := range []protoreflect.Name{"node", "nodes", "lease"} {
 			field := command.body.ProtoReflect().Descriptor().Fields().ByName(name)

@@ -108,7 +108,7 @@ func (r *Context) changesLogin(old, next *registry.Contact) bool {
 	if !r.Has(registry.LevelConfirmedEmail) || old.Sponsor != next.Sponsor || !r.isHouse(old.Sponsor) {
 		return false
 	}
-	return r.changesMailbox(old, next) || old.HasUnconfirmedEmail && !next.HasUnconfirmedEmail
+	return r.changesMailbox(old, next) || (old.HasUnconfirmedEmail && !next.HasUnconfirmedEmail)
 }
 
 func (r *Context) changesMailbox(old, next *registry.Contact) bool {

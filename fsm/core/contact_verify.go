@@ -62,7 +62,7 @@ func skipsReview(c *fsmpb.ContactVerify) bool { return c.GetCheck() == nil || c.
 // is requested. The name is added if there are no such fields, or if the check has an end date.
 func (r *Context) fieldsMeant(contact *registry.Contact, c *fsmpb.ContactVerify) []registry.CheckedField {
 	open := DueFields(&r.tx.ReadTx, contact)
-	if len(open) == 0 || skipsReview(c) && !slices.Contains(open, registry.CheckedName) {
+	if len(open) == 0 || (skipsReview(c) && !slices.Contains(open, registry.CheckedName)) {
 		return append([]registry.CheckedField{registry.CheckedName}, open...)
 	}
 	return open
@@ -198,9 +198,9 @@ func checkedFields(names []string) []registry.CheckedField {
 // staff can have on the domains of the contact.
 func (r *Context) effectsOfCheck(command Command) Effect {
 	request := command.GetContactVerificationRequest()
-	if request.GetWithdraw() || request == nil && !command.GetContactVerify().GetCheck().GetFailed() {
+	if request.GetWithdraw() || (request == nil && !command.GetContactVerify().GetCheck().GetFailed()) {
 		contact, found := r.tx.Contact(registry.ContactID(command.Target()))
-		return When(found && (len(DueFields(&r.tx.ReadTx, contact)) > 0 || request != nil && len(contact.WrongValues) > 0), EffectUnlock)
+		return When(found && (len(DueFields(&r.tx.ReadTx, contact)) > 0 || (request != nil && len(contact.WrongValues) > 0)), EffectUnlock)
 	}
 	return effectHold | When(slices.ContainsFunc(r.tx.TLDs(), func(tld *registry.TLD) bool { return tld.Policy.VerifyDeleteAfterDays != 0 }), effectEnd)
 }
@@ -230,7 +230,7 @@ func checkStaysWithin(tx *store.ReadTx, _ string, tlds []registry.DomainName, co
 	}
 	needsAll := command.GetContactVerificationRequest() != nil || command.GetContactVerify().GetCheck().GetFailed() || opensNames(tx, command.GetContactVerify())
 	isAny, isAll := ContactReach(tx, registry.ContactID(command.Target()), tlds)
-	return isAll || isAny && !needsAll
+	return isAll || (isAny && !needsAll)
 }
 
 func (k *Checker) contactVerify(c *fsmpb.ContactVerify) {
@@ -247,7 +247,7 @@ func (k *Checker) contactVerify(c *fsmpb.ContactVerify) {
 	k.Require(!report.GetFailed() || k.Reason != "", "reason", "", "a failed check starts a deadline, so it needs a reason")
 	k.Require(skipsReview(c) || len(c.GetEvidenceSha256()) == 0, "evidence", "",
 		"the hash of the evidence is kept with an end date: give one, or leave the evidence out")
-	k.Require(!skipsReview(c) || !report.GetFailed() && (len(report.GetFields()) == 0 || slices.Contains(report.GetFields(), string(registry.CheckedName))),
+	k.Require(!skipsReview(c) || (!report.GetFailed() && (len(report.GetFields()) == 0 || slices.Contains(report.GetFields(), string(registry.CheckedName)))),
 		"until", "", "an end date belongs to a successful check of the name")
 }
 
@@ -274,7 +274,7 @@ func (k *Checker) checkReport(report *fsmpb.CheckReport) {
 	k.checkedFields(report.GetFields())
 	k.Require(slices.Contains(registry.CheckMethods(), report.GetMethod()), "method",
 		report.GetMethod(), "the method of a check is one of %s", strings.Join(registry.CheckMethods(), ", "))
-	k.Require(report.GetReference() == "" || IsLine(report.GetReference()) && len(report.GetReference()) <= MaxTextChars,
+	k.Require(report.GetReference() == "" || (IsLine(report.GetReference()) && len(report.GetReference()) <= MaxTextChars),
 		"reference", "", "the reference of a check is one line of at most %d bytes", MaxTextChars)
 }
 

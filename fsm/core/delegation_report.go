@@ -74,7 +74,7 @@ func (r *Context) delegationReport(c *fsmpb.DelegationReport) (*fsmpb.Result, er
 	old, wasFailing := r.tx.Failing(d)
 	testedAt := time.UnixMilli(c.GetTestedAtMs()).UTC()
 	isOfAnother := len(c.GetFindings()) > 0 && !bytes.Equal(c.GetDigest(), d.DelegationDigest())
-	if isOfAnother || wasFailing && testedAt.Before(old.TestedAt) || testedAt.After(r.now) {
+	if isOfAnother || (wasFailing && testedAt.Before(old.TestedAt)) || testedAt.After(r.now) {
 		return nil, Refuse(registry.CodeConflict, "name", c.GetName(), "the report is not about the present delegation")
 	}
 	toldAt, wasTold := r.tx.FailingNoticeAt(d.Name)
@@ -115,7 +115,7 @@ func (r *Context) updateFailing(old, next *registry.Domain) {
 		r.tx.DeleteFailingNotice(old.Name)
 	}
 	isSame := next != nil && next.IsTestable() && slices.Equal(old.NameServerNames(), next.NameServerNames()) && sameSecurity(old, next)
-	if !old.IsTestable() || isSame && !isMoved {
+	if !old.IsTestable() || (isSame && !isMoved) {
 		return
 	}
 	if failing, found := r.tx.Failing(old); found {

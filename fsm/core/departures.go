@@ -7,7 +7,7 @@ import (
 
 // countDeparture records why a domain leaves its zone, if it does. Either version may be nil.
 func (r *Context) countDeparture(old, next *registry.Domain) {
-	if old == nil || !old.IsDelegated() || next != nil && next.IsDelegated() || !r.Has(registry.LevelDepartures) {
+	if old == nil || !old.IsDelegated() || (next != nil && next.IsDelegated()) || !r.Has(registry.LevelDepartures) {
 		return
 	}
 	guard := r.tx.ZoneGuard(old.TLD)

@@ -177,7 +177,7 @@ func (r *Context) countEndedTerm(tld registry.DomainName, endsAt time.Time, by i
 // hasServersBelow reports whether hosts lie below the domain, or other domains use name servers
 // below it. A purge has to deal with both.
 func (r *Context) hasServersBelow(d *registry.Domain) bool {
-	return len(r.tx.SubordinateHosts(d.Name, 1)) > 0 || r.Has(registry.LevelGate) && len(r.usersBelow(d, 1)) > 0
+	return len(r.tx.SubordinateHosts(d.Name, 1)) > 0 || (r.Has(registry.LevelGate) && len(r.usersBelow(d, 1)) > 0)
 }
 
 // hasOnlyWaitingHosts reports whether nothing depends on a name whose registration was never

@@ -71,7 +71,7 @@ func (r *Context) domainServerDelete(c *fsmpb.DomainServerDelete) (*fsmpb.Result
 	result := OK()
 	if r.Has(registry.LevelPurgeResult) {
 		left, found := r.tx.Domain(domain.Name)
-		result.Purges = !found || left.Phase == registry.PhasePendingDelete && !left.PhaseEndsAt.After(r.now)
+		result.Purges = !found || (left.Phase == registry.PhasePendingDelete && !left.PhaseEndsAt.After(r.now))
 	}
 	if isGone {
 		return result, nil // the name was never granted, and its registrar is told so

@@ -202,7 +202,7 @@ func (r *Context) delaysDropFee(n *registry.ReleasedName) bool {
 // longer needed. It reports whether the walk has more to do.
 func (r *Context) forgetReleases() (more bool) {
 	return r.tx.WalkReleasedNames(r.now, tickRetentionLimit, func(n *registry.ReleasedName) {
-		if tld, found := r.tx.TLD(n.Name.Parent()); !found || policy.ForgetsRelease(r.tx, tld, n) && !r.delaysDropFee(n) {
+		if tld, found := r.tx.TLD(n.Name.Parent()); !found || (policy.ForgetsRelease(r.tx, tld, n) && !r.delaysDropFee(n)) {
 			r.tx.DeleteReleasedName(n)
 		}
 	})

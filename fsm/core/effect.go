@@ -99,7 +99,7 @@ func hostEffects(old, next *registry.Host) Effect {
 	}
 	return statusEffects(registry.KindHost, old.Statuses, next.Statuses) |
 		When(old.Name != next.Name || !slices.Equal(old.Addresses, next.Addresses), effectDelegation) |
-		When(!slices.Equal(old.TTLs, next.TTLs) || old.Sponsor == next.Sponsor && !slices.Equal(old.Orgs, next.Orgs), effectDetails)
+		When(!slices.Equal(old.TTLs, next.TTLs) || (old.Sponsor == next.Sponsor && !slices.Equal(old.Orgs, next.Orgs)), effectDetails)
 }
 
 // contactEffects returns the effects of changing a contact from old to next. effectRegistrant is

@@ -25,7 +25,7 @@ func (r *Context) beginNotices(tld *registry.TLD) {
 // the first item of next. Otherwise it returns nil.
 func (r *Context) noticesDue(goal time.Time, next []store.Due) *store.NoticeScan {
 	look, found := r.tx.NoticeScan()
-	if !found || look.Day.After(goal) || len(next) > 0 && look.Day.After(next[0].At) {
+	if !found || look.Day.After(goal) || (len(next) > 0 && look.Day.After(next[0].At)) {
 		return nil
 	}
 	return &look

@@ -114,7 +114,7 @@ func (r *Context) requireThawed(command Command, from Senders) error {
 		return nil
 	}
 	tld, _ := r.tldOfCommand(command)
-	if slices.Contains(frozen, "") || tld != "" && slices.Contains(frozen, tld) {
+	if slices.Contains(frozen, "") || (tld != "" && slices.Contains(frozen, tld)) {
 		return errFrozen(storedTarget(&r.tx.ReadTx, command))
 	}
 	return nil

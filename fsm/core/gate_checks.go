@@ -57,7 +57,7 @@ func (r *Context) completeChecks(old, next *registry.Contact, reports []*fsmpb.C
 	if err := r.trackWrongValues(old, next); err != nil {
 		return err
 	}
-	if !KeepsName(old, next) || getsFirstNumber(old, next) && r.Has(registry.LevelChecksFollowValues) {
+	if !KeepsName(old, next) || (getsFirstNumber(old, next) && r.Has(registry.LevelChecksFollowValues)) {
 		next.Verified = registry.Verification{}
 	}
 	endChangedChecks(&r.tx.ReadTx, old, next)

@@ -23,7 +23,7 @@ func (r *Context) requireEligible(old, next *registry.Domain) error {
 		return err
 	}
 	tld, found := r.tx.TLD(next.TLD)
-	if !found || r.party == ByImport || !tld.Policy.RequireDS && !policy.HasContactRules(&tld.Policy) {
+	if !found || r.party == ByImport || (!tld.Policy.RequireDS && !policy.HasContactRules(&tld.Policy)) {
 		return nil
 	}
 	isNewHolder := old == nil || r.changesHolder(old, next)
@@ -36,7 +36,7 @@ func (r *Context) requireEligible(old, next *registry.Domain) error {
 		return nil
 	}
 	registrant, found := r.tx.Contact(next.Registrant)
-	if !found || old != nil && r.hasIdentityOf(old.Registrant, registrant) {
+	if !found || (old != nil && r.hasIdentityOf(old.Registrant, registrant)) {
 		return nil
 	}
 	return policy.CheckNamesOfRegistrant(tld, registrant.ID, r.tx.NamesOfRegistrant(tld.Name, registrant)+1)
@@ -60,7 +60,7 @@ func (r *Context) toleratedViolations(tld *registry.TLD, old, next *registry.Dom
 		return nil
 	}
 	before := policy.Violations(r.tx, tld, old)
-	if isNewHolder || next.Transfer.IsPending() && !old.Transfer.IsPending() && !r.Has(registry.LevelOlderNamesTransfer) {
+	if isNewHolder || (next.Transfer.IsPending() && !old.Transfer.IsPending() && !r.Has(registry.LevelOlderNamesTransfer)) {
 		return slices.DeleteFunc(before, func(v policy.Violation) bool {
 			// Staff cannot add a contact, and a decision in a dispute must not depend on the loser's registrar.
 			return v.Key != policy.KeyRequireDS && (r.party != byStaff || !v.IsMissingRole())
@@ -218,7 +218,7 @@ func (r *Context) continueRegistrantCounts() {
 // have the contacts, so it reports only what the domain itself shows.
 func (m *importer) remarkOnEligibility(tld *registry.TLD, d *registry.Domain) {
 	for _, v := range policy.Violations(m.tx, tld, d) {
-		if m.writer != nil || v.Key == policy.KeyRequireDS || v.IsMissingRole() || v.Key == "required_contacts" && d.Registrant == "" {
+		if m.writer != nil || v.Key == policy.KeyRequireDS || v.IsMissingRole() || (v.Key == "required_contacts" && d.Registrant == "") {
 			m.remark("taken over although %s", v.Err.Reason)
 		}
 	}

@@ -92,7 +92,7 @@ func (r *Context) requireUnfrozen(reached *reach) error {
 	}
 	users, isComplete := r.usersOf(reached.links)
 	isFrozen := func(name registry.DomainName) bool { return slices.Contains(frozen, name.Parent()) }
-	if slices.Contains(frozen, "") || !isComplete || slices.ContainsFunc(users, isFrozen) || reached.domain != nil && isFrozen(reached.domain.Name) {
+	if slices.Contains(frozen, "") || !isComplete || slices.ContainsFunc(users, isFrozen) || (reached.domain != nil && isFrozen(reached.domain.Name)) {
 		return errFrozen("")
 	}
 	return nil
@@ -158,7 +158,7 @@ func (r *Context) reviewOf(reached *reach) review {
 	if len(reviewed) > 0 || counts {
 		users, isComplete := r.usersOf(reached.links)
 		users = slices.DeleteFunc(users, func(name registry.DomainName) bool {
-			return !counts && !slices.Contains(reviewed, name.Parent()) || !reached.isIndirect && name == reached.domain.Name
+			return (!counts && !slices.Contains(reviewed, name.Parent())) || (!reached.isIndirect && name == reached.domain.Name)
 		})
 		for i, name := range users {
 			e, registrant := reached.userEffects, registry.ContactID("")

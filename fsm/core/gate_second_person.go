@@ -36,7 +36,7 @@ func (r *Context) judgeSecondPerson(c change) error {
 	case *domainChange:
 		instead = "decide it as the registry, for example with: cadastre domain delete"
 	case *contactChange:
-		if e := r.effectsInState(c); e.has(EffectUnlock) || c.changesLogin && !r.changesMailbox(c.old, c.next) {
+		if e := r.effectsInState(c); e.has(EffectUnlock) || (c.changesLogin && !r.changesMailbox(c.old, c.next)) {
 			instead = "record the check as the registry, with: cadastre contact verify"
 		} else if e != 0 {
 			instead = "the change would start a deadline for the contact's names; check the new value, and report that in the same order"
@@ -60,7 +60,7 @@ func (r *Context) orderNeedsSecondPerson(c change) bool {
 // order.
 func (r *Context) orderNeedsApprovalFor(e Effect) bool {
 	rules := r.tx.ApprovalRules()
-	return slices.ContainsFunc(groupsOfEffects(e&^routineEffects), rules.Asks) || e.has(accessEffects) && rules.Asks(registry.ApproveNames)
+	return slices.ContainsFunc(groupsOfEffects(e&^routineEffects), rules.Asks) || (e.has(accessEffects) && rules.Asks(registry.ApproveNames))
 }
 
 // effectsOfOrder returns the effects of a change on names that are already granted to somebody.
@@ -149,7 +149,7 @@ func (r *Context) recheckEffects(old, next *registry.Contact) (e Effect) {
 
 // parkingEffects returns effectHold if a parked name stops resolving. next is nil for one that is removed.
 func parkingEffects(tx *store.ReadTx, old, next *registry.Domain) Effect {
-	if tx.FeatureLevel() < registry.LevelOrdersAtGate || next != nil && (next.IsParkable() || next.IsDelegated()) {
+	if tx.FeatureLevel() < registry.LevelOrdersAtGate || (next != nil && (next.IsParkable() || next.IsDelegated())) {
 		return 0
 	}
 	tld, found := tx.TLD(old.TLD)

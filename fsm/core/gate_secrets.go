@@ -31,7 +31,7 @@ func (r *Context) endSecretsOfName(old, next *registry.Domain) {
 	}
 	// The new sponsor counts too, because lower feature levels kept the offer of a name that left
 	// the house registrar.
-	isOfHouse := func() bool { return r.isHouse(old.Sponsor) || next != nil && r.isHouse(next.Sponsor) }
+	isOfHouse := func() bool { return r.isHouse(old.Sponsor) || (next != nil && r.isHouse(next.Sponsor)) }
 	if isReplaced && r.party != ByRegistry && old.Sponsor == next.Sponsor && isOfHouse() {
 		r.removeContactCodes(next, next.Registrant)
 		r.replaceFormerContacts(old, next)
@@ -74,7 +74,7 @@ func (r *Context) changeContact(old, next *registry.Contact) {
 		next.AuthInfo = registry.AuthInfo{}
 	}
 	r.gate(&contactChange{old: old, next: next, changesLogin: r.changesLogin(old, next)})
-	if isOther || isFollowed && old.Sponsor != next.Sponsor {
+	if isOther || (isFollowed && old.Sponsor != next.Sponsor) {
 		for _, offer := range r.tx.HandoversBy(old.ID) {
 			r.EndOffer(offer)
 		}

@@ -15,8 +15,8 @@ import (
 // refuses a new name or registrant while the name's variants are not known (see
 // policy.CheckVariantsKnown).
 func (r *Context) requireOneRegistrant(old, next *registry.Domain) error {
-	isNew := old == nil || IsUngranted(old) && !IsUngranted(next) && next.Phase == registry.PhaseNone
-	if !r.Has(registry.LevelVariantSets) || r.party == ByImport || !isNew && !changesRegistrantOnly(old, next) {
+	isNew := old == nil || (IsUngranted(old) && !IsUngranted(next) && next.Phase == registry.PhaseNone)
+	if !r.Has(registry.LevelVariantSets) || r.party == ByImport || (!isNew && !changesRegistrantOnly(old, next)) {
 		return nil
 	}
 	tld, err := r.RequireTLD(next.TLD)
@@ -75,7 +75,7 @@ func changesRegistrantOnly(old, next *registry.Domain) bool {
 // shareRegistrant gives the variants of a domain the registrant that a registrar or staff has just
 // given the domain. Each variant passes the gate, so its own locks and limits apply.
 func (r *Context) shareRegistrant(old, next *registry.Domain) {
-	if !changesRegistrantOnly(old, next) || r.isSharingRegistrant || r.party != byRegistrar && r.party != byStaff {
+	if !changesRegistrantOnly(old, next) || r.isSharingRegistrant || (r.party != byRegistrar && r.party != byStaff) {
 		return
 	}
 	r.isSharingRegistrant = true

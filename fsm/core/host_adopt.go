@@ -20,7 +20,7 @@ const adoptStep = 500
 // isExternal reports whether a host is treated as external to the registry's TLDs. A host inside
 // them is treated so until it has an address.
 func (r *Context) isExternal(h *registry.Host) bool {
-	return h.Superordinate == "" || len(h.Addresses) == 0 && r.Has(registry.LevelHostAdoption)
+	return h.Superordinate == "" || (len(h.Addresses) == 0 && r.Has(registry.LevelHostAdoption))
 }
 
 // seekAdoption makes the following ticks look for external hosts that have come to lie in one of
@@ -48,7 +48,7 @@ func (r *Context) place(host *registry.Host) {
 	next.Superordinate = host.Name.AncestorWithLabels(tld.Name.Labels() + 1)
 	r.putHost(host, &next)
 	domain, found := r.tx.Domain(next.Superordinate)
-	if !found || IsUngranted(domain) && r.Has(registry.LevelGate) {
+	if !found || (IsUngranted(domain) && r.Has(registry.LevelGate)) {
 		r.tx.PutTask(store.TaskHostsWait, string(next.Superordinate), "")
 		return
 	}

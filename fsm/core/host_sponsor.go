@@ -41,7 +41,7 @@ func (r *Context) inheritSponsor(d *registry.Domain, host *registry.Host) *regis
 	if next.TransferredAt.IsZero() { // the domain was registered above a host that was there
 		next.TransferredAt = d.CreatedAt
 	}
-	if r.isMirroring || r.party == ByImport && r.Has(registry.LevelImportCorrection) && (&importer{tx: &r.tx.ReadTx}).isUntouched(host.ROID) {
+	if r.isMirroring || (r.party == ByImport && r.Has(registry.LevelImportCorrection) && (&importer{tx: &r.tx.ReadTx}).isUntouched(host.ROID)) {
 		next.TransferredAt = host.TransferredAt // the files disagreed, and nothing was transferred
 	} else if next.TransferredAt.After(next.UpdatedAt) {
 		next.UpdatedAt = next.TransferredAt

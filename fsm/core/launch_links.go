@@ -51,7 +51,7 @@ func (r *Context) linksOf(a *registry.Application, wish *registry.Domain, input 
 // objectsOfWish returns what the domain of an application names, other than its own name and TLD.
 func (r *Context) objectsOfWish(wish *registry.Domain) []registry.Binding {
 	return slices.DeleteFunc(objectsNamedBy(&r.tx.ReadTx, createOf(wish)), func(b registry.Binding) bool {
-		return b.Kind == registry.KindTLD || b.Kind == registry.KindDomain && isInOrBelow(registry.DomainName(b.ID), wish.Name)
+		return b.Kind == registry.KindTLD || (b.Kind == registry.KindDomain && isInOrBelow(registry.DomainName(b.ID), wish.Name))
 	})
 }
 

@@ -36,7 +36,7 @@ func (m *importer) domainAgainAtLevel5(first *store.Version, have, d *registry.D
 func isPartOf(part, whole *registry.Domain) bool {
 	lacksGlue := func(a registry.HostAttribute) bool {
 		at := slices.IndexFunc(whole.HostAttributes, isHostAttribute(a.Name))
-		return at < 0 || len(a.Addresses) > 0 && !slices.Equal(a.Addresses, whole.HostAttributes[at].Addresses)
+		return at < 0 || (len(a.Addresses) > 0 && !slices.Equal(a.Addresses, whole.HostAttributes[at].Addresses))
 	}
 	return part.Sponsor == whole.Sponsor && part.ExpiresAt.Equal(whole.ExpiresAt) && part.UpdatedAt.Equal(whole.UpdatedAt) && part.Phase == whole.Phase &&
 		slices.Equal(part.Statuses, whole.Statuses) && sameSecurity(part, whole) && (part.Registrant == "" || part.Registrant == whole.Registrant) &&

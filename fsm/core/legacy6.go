@@ -38,9 +38,9 @@ func (k *Checker) partyBeforeLists(p *fsmpb.BillingParty) {
 	k.Require(!hasAddress || registry.IsAssignedCountry(p.GetCountry()), "country", p.GetCountry(),
 		"an address needs its country as two capital letters, such as NL")
 	local, host, _ := strings.Cut(p.GetEmail(), "@")
-	k.Require(p.GetEmail() == "" || local != "" && host != "" && !strings.ContainsAny(local+host, " @,;<>"), "email", p.GetEmail(),
+	k.Require(p.GetEmail() == "" || (local != "" && host != "" && !strings.ContainsAny(local+host, " @,;<>")), "email", p.GetEmail(),
 		"want one address, such as billing@example.com")
 	scheme, id, _ := strings.Cut(p.GetElectronicAddress(), ":")
-	k.Require(p.GetElectronicAddress() == "" || len(scheme) == 4 && IsMadeOf(scheme, DecimalDigits) && id != "",
+	k.Require(p.GetElectronicAddress() == "" || (len(scheme) == 4 && IsMadeOf(scheme, DecimalDigits) && id != ""),
 		"electronic_address", p.GetElectronicAddress(), "want a scheme of four digits and an identifier, such as 0208:0123456749")
 }

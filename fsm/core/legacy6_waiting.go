@@ -103,8 +103,8 @@ func (r *Context) orderNeededSecondPersonAtLevel6(c change) bool {
 		if c.old == nil || IsUngranted(c.old) || e.has(effectSponsor) {
 			return false
 		}
-		return rules.Asks(registry.ApproveHold) && e.has(effectHold) ||
-			asksNames && (e.has(controlEffects) || !slices.Equal(c.old.Contacts, c.next.Contacts))
+		return (rules.Asks(registry.ApproveHold) && e.has(effectHold)) ||
+			(asksNames && (e.has(controlEffects) || !slices.Equal(c.old.Contacts, c.next.Contacts)))
 	case *hostChange:
 		return asksNames && e.has(controlEffects) && r.hasUser(registry.ObjectLink{Kind: registry.KindHost, ID: string(c.old.Name)})
 	case *contactChange:

@@ -26,7 +26,7 @@ func (m *importer) isStrangerByLikeness(o *fsmpb.ImportedObject, suffix string) 
 		return false
 	}
 	own := m.likeness(o, registry.ROID(o.GetRoid()))
-	return own == unlike || own == perhapsAlike && m.likeness(o, registry.ROID(derivedID(o)+"-"+suffix)) == alike
+	return own == unlike || (own == perhapsAlike && m.likeness(o, registry.ROID(derivedID(o)+"-"+suffix)) == alike)
 }
 
 func (m *importer) likeness(o *fsmpb.ImportedObject, roid registry.ROID) int {
@@ -75,10 +75,10 @@ func (m *importer) earlierContactByLikeness(o *fsmpb.ImportedObject) (_ registry
 		have, found := m.tx.Contact(id)
 		isHere := found && have.ROID == roid
 		isSame := func(c *registry.Contact) bool {
-			return hasImportedEmail(c, o) && !m.isOtherPerson(c, o) || c.Email == registry.ErasedEmail &&
-				(!isHere || string(c.Sponsor) == o.GetSponsor() || c.CreatedAt.UnixMilli() == o.GetCreatedAtMs())
+			return (hasImportedEmail(c, o) && !m.isOtherPerson(c, o)) || (c.Email == registry.ErasedEmail &&
+				(!isHere || string(c.Sponsor) == o.GetSponsor() || c.CreatedAt.UnixMilli() == o.GetCreatedAtMs()))
 		}
-		if isHere && isSame(have) || (isHere || m.existedAt(o, roid)) && wasImportedAs(m, roid, isSame, (*store.Version).Contact) {
+		if (isHere && isSame(have)) || ((isHere || m.existedAt(o, roid)) && wasImportedAs(m, roid, isSame, (*store.Version).Contact)) {
 			return roid, isHere
 		}
 	}

@@ -45,7 +45,7 @@ func (k *Checker) lordnStep(c *fsmpb.LordnStep) {
 	k.Name("tld", c.GetTld())
 	k.Text("kind", c.GetKind())
 	path := c.GetLogPath()
-	k.Require(c.GetStep() != fsmpb.LordnStep_SENT || strings.HasPrefix(path, "/") && len(path) <= MaxLogPathBytes,
+	k.Require(c.GetStep() != fsmpb.LordnStep_SENT || (strings.HasPrefix(path, "/") && len(path) <= MaxLogPathBytes),
 		"log", "", "the path of a log begins with a slash and has at most %d bytes", MaxLogPathBytes)
 	k.Count("results", len(c.GetResults()), MaxLordnLines)
 	k.clearinghouseProblem(c.GetStep() == fsmpb.LordnStep_FAILED, c.GetProblem())

@@ -74,7 +74,7 @@ func (m *mirror) identifyContact(o *fsmpb.ImportedObject) (_ registry.ROID, repl
 	}
 	former, isHere := m.mirroredContact(o, known)
 	// A file that gains ROIDs, or corrects dates, must not bring an erased contact back as a new one.
-	if m.hasErasure(known.ROID) && m.existedAt(o, known.ROID) || isHere && !isSuccessor(o, roid, &former.Provenance) {
+	if (m.hasErasure(known.ROID) && m.existedAt(o, known.ROID)) || (isHere && !isSuccessor(o, roid, &former.Provenance)) {
 		return known.ROID, nil, nil
 	}
 	if isHere && m.isOnlyOurs(former) && m.mayUnlink(former) {
@@ -155,7 +155,7 @@ func (m *mirror) updateContact(o *fsmpb.ImportedObject, have, told *registry.Con
 	switch {
 	case changed == 0:
 		return ImportPresent
-	case m.tx.IsErased(have.ROID) || have.Email == registry.ErasedEmail && len(m.tx.UnmetErasures(have.ROID)) == 0:
+	case m.tx.IsErased(have.ROID) || (have.Email == registry.ErasedEmail && len(m.tx.UnmetErasures(have.ROID)) == 0):
 		m.remark("it has been erased here, and stays so")
 		return ImportPresent
 	case m.hasErasure(have.ROID) && (!m.isUntouched(have.ROID) || !told.UpdatedAt.After(have.UpdatedAt)):

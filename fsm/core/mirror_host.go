@@ -37,7 +37,7 @@ func (m *mirror) takeHost(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		return m.addHost(o, told), nil
 	}
 	known, _ := m.mirrored(o)
-	if !m.isInside(told) && (have.ROID != known.ROID && have.ROID != told.ROID || !m.cameByMirror(have.ROID)) {
+	if !m.isInside(told) && ((have.ROID != known.ROID && have.ROID != told.ROID) || !m.cameByMirror(have.ROID)) {
 		return ImportPresent, nil
 	}
 	isReplaced := o.GetRoid() != "" && have.ROID != told.ROID && m.cameByMirror(have.ROID)
@@ -98,7 +98,7 @@ func (m *mirror) mayRename(h *registry.Host) bool {
 
 // isOwnHost reports whether the source may delete or rename a host that no other TLD uses.
 func (m *mirror) isOwnHost(h *registry.Host) bool {
-	return m.isInside(h) || len(h.Addresses) == 0 && m.cameByMirror(h.ROID)
+	return m.isInside(h) || (len(h.Addresses) == 0 && m.cameByMirror(h.ROID))
 }
 
 // addHost writes a host under a name that is free. If the host had another name, the domains that
@@ -131,7 +131,7 @@ func (m *mirror) addHost(o *fsmpb.ImportedObject, host *registry.Host) ImportOut
 
 func (m *mirror) removeHost(o *fsmpb.ImportedObject) ImportOutcome {
 	known, isKnown := m.mirrored(o)
-	if !isKnown || m.isOfFullerSource(o) && omittedFacts(o)&FactAddresses != 0 {
+	if !isKnown || (m.isOfFullerSource(o) && omittedFacts(o)&FactAddresses != 0) {
 		return ImportPresent
 	}
 	have, found := m.tx.Host(registry.DomainName(o.GetKey()))
@@ -139,7 +139,7 @@ func (m *mirror) removeHost(o *fsmpb.ImportedObject) ImportOutcome {
 		return m.forget(o)
 	}
 	isShared := len(m.tx.Followers(registry.KindHost, o.GetKey(), have.ROID)) > 1
-	if m.staysInUse(have) || isShared && len(have.Addresses) > 0 {
+	if m.staysInUse(have) || (isShared && len(have.Addresses) > 0) {
 		return m.keepUsedHost(o, have)
 	}
 	if r := m.writer; r != nil && !isShared {
@@ -162,7 +162,7 @@ func (m *mirror) staysInUse(h *registry.Host) bool {
 // keepUsedHost keeps a host that domains use although the source has no such object. The host loses
 // its addresses, unless the source has no hosts at all and the domain above the host still exists.
 func (m *mirror) keepUsedHost(o *fsmpb.ImportedObject, have *registry.Host) ImportOutcome {
-	if len(have.Addresses) == 0 || ImportFacts(o.GetUntold())&FactAddresses != 0 && m.tx.HasDomain(have.Superordinate) {
+	if len(have.Addresses) == 0 || (ImportFacts(o.GetUntold())&FactAddresses != 0 && m.tx.HasDomain(have.Superordinate)) {
 		return ImportPresent
 	}
 	next := *have

@@ -104,7 +104,7 @@ func (m *mirror) isRegistrarsAct(have, ours, told *registry.Domain) bool {
 		return told != nil && told.Phase != registry.PhasePendingDelete && (told.Phase != have.Phase || !told.PhaseEndsAt.Equal(have.PhaseEndsAt))
 	case told == nil:
 		return policy.AddDays(have.CreatedAt, p.AddGraceDays).After(since) ||
-			isUnexpired && !policy.AddDays(since, p.RedemptionDays+p.PendingDeleteDays).After(m.asOf)
+			(isUnexpired && !policy.AddDays(since, p.RedemptionDays+p.PendingDeleteDays).After(m.asOf))
 	case told.Phase == registry.PhasePendingDelete:
 		return isUnexpired && !policy.AddDays(since, p.RedemptionDays).After(m.asOf)
 	case told.Phase != registry.PhaseNone:

@@ -25,7 +25,7 @@ func (m *mirror) isOfFullerSource(o *fsmpb.ImportedObject) bool {
 // check reports as changed.
 func (m *mirror) recordSource(o *fsmpb.ImportedObject, outcome ImportOutcome) ImportOutcome {
 	kind := registry.ObjectKind(o.GetKind())
-	if kind != registry.KindDomain && kind != registry.KindHost || isOnlyName(o) && outcome != ImportRemoved {
+	if (kind != registry.KindDomain && kind != registry.KindHost) || (isOnlyName(o) && outcome != ImportRemoved) {
 		return outcome
 	}
 	was := m.isZoneOnly(o)

@@ -56,7 +56,7 @@ func (r *Context) requireCredit(tld *registry.TLD, registrar *registry.Registrar
 	if !found {
 		return Refuse(registry.CodeBilling, "currency", registrar.Currency, "the registrar's account is not in %s, the currency of .%s", tld.Policy.Currency, tld.Name)
 	}
-	if registrar.House || amount.IsZero() && r.Has(registry.LevelFreeOfCharge) {
+	if registrar.House || (amount.IsZero() && r.Has(registry.LevelFreeOfCharge)) {
 		return nil // also of an account that renewals have overdrawn
 	}
 	spendable, tax := r.tx.Spendable(registrar, account, amount)

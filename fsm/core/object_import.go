@@ -40,7 +40,7 @@ func isImported(v *store.Version) bool { return v.VerbNumber == objectImportVerb
 
 // wrote reports whether an import wrote the version, so that another import may replace it.
 func (m *importer) wrote(v *store.Version) bool {
-	return isImported(v) || m.has(registry.LevelOneImport) && (isByAnyImport(v) || CauseVerb(&v.Cause) == "host_import")
+	return isImported(v) || (m.has(registry.LevelOneImport) && (isByAnyImport(v) || CauseVerb(&v.Cause) == "host_import"))
 }
 
 // importer imports or checks the objects of one command, one after another. For each object it

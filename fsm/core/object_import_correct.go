@@ -31,7 +31,7 @@ func omittedFacts(o *fsmpb.ImportedObject) ImportFacts {
 // them could not be imported. The remaining values must not replace a live delegation that works. A
 // name in a following TLD takes the remaining values all the same.
 func (m *importer) partlyTaken(o *fsmpb.ImportedObject, have, told *registry.Domain) (kept ImportFacts) {
-	if !m.has(registry.LevelWholeCorrections) || m.mirror != nil && m.has(registry.LevelOneImport) {
+	if !m.has(registry.LevelWholeCorrections) || (m.mirror != nil && m.has(registry.LevelOneImport)) {
 		return 0
 	}
 	servers := told.NameServerNames()
@@ -255,7 +255,7 @@ func checkUsersMayChange(tx *store.ReadTx, link registry.ObjectLink) (err error)
 	users := 0
 	tx.EachUser(link, func(name registry.DomainName) bool {
 		d, found := tx.Domain(name)
-		if users++; users > maxAffectedRead || found && !isBeingImported(tx, d) {
+		if users++; users > maxAffectedRead || (found && !isBeingImported(tx, d)) {
 			err = Refuse(registry.CodeStatusProhibits, "name", link.ID, "%s uses the %s, and a change of that name takes a second person", name, link.Kind)
 		}
 		return err == nil
@@ -303,7 +303,7 @@ func (m *importer) correctContact(o *fsmpb.ImportedObject, have, told *registry.
 // host without addresses and with another ROID is not, because it may be another registry's
 // external host for the same server.
 func (m *importer) isCorrectionOf(have, told *registry.Host) bool {
-	return m.has(registry.LevelImportCorrection) && (have.ROID == told.ROID || len(have.Addresses) > 0 && len(told.Addresses) > 0) &&
+	return m.has(registry.LevelImportCorrection) && (have.ROID == told.ROID || (len(have.Addresses) > 0 && len(told.Addresses) > 0)) &&
 		have.Superordinate == told.Superordinate && (len(have.Addresses) > 0 || len(told.Addresses) == 0) && m.isUntouched(have.ROID)
 }
 

@@ -354,7 +354,7 @@ func (r *Context) putImportedDomain(tld *registry.TLD, old, d *registry.Domain) 
 		r.passSponsorToHosts(d, "")
 	}
 	// The hosts of a name that waits for staff go on waiting too.
-	if _, waited := r.tx.Task(store.TaskHostsWait, string(d.Name)); !waited || IsUngranted(d) && r.Has(registry.LevelGate) {
+	if _, waited := r.tx.Task(store.TaskHostsWait, string(d.Name)); !waited || (IsUngranted(d) && r.Has(registry.LevelGate)) {
 		return nil
 	}
 	r.adoptHosts(d)

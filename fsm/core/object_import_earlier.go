@@ -23,7 +23,7 @@ func (m *importer) earlierImports(o *fsmpb.ImportedObject, key string) []registr
 	}
 	roids := slices.DeleteFunc(m.tx.ROIDsOf(registry.ObjectKind(o.GetKind()), key), func(roid registry.ROID) bool {
 		first := m.firstVersion(roid)
-		return first == nil || !m.wrote(first) || first.Key != o.GetKey() || o.GetRoid() != "" && o.GetRoid() != string(roid) && !isDerivedROID(roid)
+		return first == nil || !m.wrote(first) || first.Key != o.GetKey() || (o.GetRoid() != "" && o.GetRoid() != string(roid) && !isDerivedROID(roid))
 	})
 	slices.Reverse(roids)
 	return roids
@@ -84,7 +84,7 @@ func (m *importer) earlierContact(o *fsmpb.ImportedObject) (_ registry.ROID, isH
 // mayBeSamePerson reports whether a contact ever had the file's name or e-mail address, or has lost values to an erasure.
 func (m *importer) mayBeSamePerson(o *fsmpb.ImportedObject, roid registry.ROID) (may bool) {
 	m.tx.History(roid, func(v *store.Version) bool {
-		may = v.IsErased || !v.Deleted && (hasImportedEmail(v.Contact(), o) || hasImportedName(v.Contact(), o))
+		may = v.IsErased || (!v.Deleted && (hasImportedEmail(v.Contact(), o) || hasImportedName(v.Contact(), o)))
 		return !may
 	})
 	return may

@@ -113,13 +113,13 @@ func sameImportedTransfer(a, b *registry.Transfer) bool {
 		return a == b
 	}
 	return a.Status == b.Status && a.Requester == b.Requester && a.Losing == b.Losing && a.RequestedAt.Equal(b.RequestedAt) &&
-		(!a.IsPending() || a.ActAt.Equal(b.ActAt) && a.ExpiresAt.Equal(b.ExpiresAt)) // an import may have ended it
+		(!a.IsPending() || (a.ActAt.Equal(b.ActAt) && a.ExpiresAt.Equal(b.ExpiresAt))) // an import may have ended it
 }
 
 // sameEnd reports whether a period ends when the source says, or has another end only because the
 // import moved it.
 func (m *importer) sameEnd(have, told time.Time, of *registry.Domain) bool {
-	return have.Equal(told) || m.mirror == nil && (told.IsZero() || m.isOverdue(told)) || !of.PausedAt.IsZero()
+	return have.Equal(told) || (m.mirror == nil && (told.IsZero() || m.isOverdue(told))) || !of.PausedAt.IsZero()
 }
 
 // sameTransfer reports whether a domain's transfer is as the source has it, or differs only by a

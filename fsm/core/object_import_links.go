@@ -138,7 +138,7 @@ func (m *importer) wasReaddressedHere(have, told *registry.Host) bool {
 // it lies inside a TLD, the source does not have it, and it has no addresses here.
 func (m *importer) reportMissingGlue(o *fsmpb.ImportedObject) {
 	isOnlyNamed := ImportFacts(o.GetUntold()) == AllFacts && len(o.GetHost().GetAddresses()) == 0
-	if m.writer != nil || o.GetKind() != uint32(registry.KindHost) || !isOnlyNamed && !o.GetIsRemoved() {
+	if m.writer != nil || o.GetKind() != uint32(registry.KindHost) || (!isOnlyNamed && !o.GetIsRemoved()) {
 		return
 	}
 	name := registry.DomainName(o.GetKey())
@@ -150,7 +150,7 @@ func (m *importer) reportMissingGlue(o *fsmpb.ImportedObject) {
 		return
 	}
 	have, found := m.tx.Host(name)
-	if found && len(have.Addresses) > 0 || o.GetIsRemoved() && (!found || !mayHaveLiveUser(m.tx, hostLink(have))) {
+	if (found && len(have.Addresses) > 0) || (o.GetIsRemoved() && (!found || !mayHaveLiveUser(m.tx, hostLink(have)))) {
 		return
 	}
 	m.lose(LossAddresses, "it has no addresses here, so the zone has no glue for it: import them with the domains of .%s", tld.Name)
@@ -232,7 +232,7 @@ func (m *importer) sharedHost(o *fsmpb.ImportedObject, have, host *registry.Host
 // that another registrar sponsors here.
 func (m *importer) yieldToDomain(host *registry.Host) {
 	above, found := m.tx.Domain(host.Superordinate)
-	if !found || above.Sponsor == host.Sponsor && !above.IsLocked() && checkImportMayChange(m.tx, above) == nil {
+	if !found || (above.Sponsor == host.Sponsor && !above.IsLocked() && checkImportMayChange(m.tx, above) == nil) {
 		return
 	}
 	if IsUngranted(above) && len(host.Addresses) == 0 && m.has(registry.LevelGate) {
@@ -260,7 +260,7 @@ func (m *importer) putHost(old, host *registry.Host) {
 	r.tx.AvoidROID(host.ROID)
 	r.putHost(old, host)
 	above, found := r.tx.Domain(host.Superordinate)
-	if host.Superordinate != "" && host.FormerName == "" && (!found || IsUngranted(above) && r.Has(registry.LevelGate)) {
+	if host.Superordinate != "" && host.FormerName == "" && (!found || (IsUngranted(above) && r.Has(registry.LevelGate))) {
 		r.tx.PutTask(store.TaskHostsWait, string(host.Superordinate), "")
 	}
 	if old != nil {
@@ -323,7 +323,7 @@ func (m *importer) linkContacts(tld *registry.TLD, d *registry.Domain, c *fsmpb.
 // mayHaveLeftLinks reports, in a read-back or dry run, whether a live name has been changed or deleted
 // here. Its former hosts and contacts may be gone since, which is no loss of the import.
 func (m *importer) mayHaveLeftLinks(name registry.DomainName) bool {
-	if !m.isReadBack && m.dryRun == nil || m.mirror != nil {
+	if (!m.isReadBack && m.dryRun == nil) || m.mirror != nil {
 		return false
 	}
 	have, found := m.tx.Domain(name)

@@ -51,7 +51,7 @@ func (m *importer) sameDeadline(have, told *registry.VerificationDeadline) bool 
 	// whatever the deletion waited for in the source is not here
 	isResumed := told.DeletionWaits && !have.DeletionWaits && have.DeleteAt.After(told.DeleteAt)
 	return slices.Equal(have.Fields, told.Fields) && have.RequestedAt.Equal(told.RequestedAt) && have.IsHeld == told.IsHeld &&
-		(isPutOff || isResumed || have.HoldAt.Equal(told.HoldAt) && have.DeleteAt.Equal(told.DeleteAt) && have.DeletionWaits == told.DeletionWaits)
+		(isPutOff || isResumed || (have.HoldAt.Equal(told.HoldAt) && have.DeleteAt.Equal(told.DeleteAt) && have.DeletionWaits == told.DeletionWaits))
 }
 
 // keepDeadline copies the verification deadline that a name has here into told, the source's
@@ -85,7 +85,7 @@ func (k *Checker) importedVerification(o *fsmpb.ImportedObject) {
 	k.checkedFields(fields)
 	if v := o.GetDeadline(); v != nil {
 		k.checkedFields(v.GetFields())
-		k.Require(len(v.GetFields()) > 0 && (v.GetHoldAtMs() != 0 || !v.GetHeld() && v.GetDeleteAtMs() == 0), "verification", "",
+		k.Require(len(v.GetFields()) > 0 && (v.GetHoldAtMs() != 0 || (!v.GetHeld() && v.GetDeleteAtMs() == 0)), "verification", "",
 			"a deadline has fields, and a time for the hold if it holds or deletes the name")
 		for _, ms := range []int64{v.GetRequestedAtMs(), v.GetSetAtMs(), v.GetHoldAtMs(), v.GetDeleteAtMs()} {
 			k.TimeInRange("verification", ms)

@@ -57,7 +57,7 @@ func changeOrgRoles(have []registry.OrgRole, add, remove []*fsmpb.OrgRole) ([]re
 	}
 	for _, gone := range remove {
 		at := find(gone.GetType())
-		if at < 0 || gone.GetId() != "" && gone.GetId() != next[at].ID {
+		if at < 0 || (gone.GetId() != "" && gone.GetId() != next[at].ID) {
 			return nil, Refuse(registry.CodeParameterPolicy, "role", gone.GetType(), "the organisation does not have the role to remove")
 		}
 		if len(gone.GetStatuses()) == 0 {
@@ -333,7 +333,7 @@ func (r *Context) changeOrgs(have []registry.OrgLink, c orgChanges) ([]registry.
 	next := slices.Clone(have)
 	for _, gone := range c.GetRemoveOrgs() {
 		at := orgInRole(next, gone.GetRole())
-		if at < 0 || gone.GetId() != "" && registry.OrgID(gone.GetId()).Key() != next[at].ID.Key() {
+		if at < 0 || (gone.GetId() != "" && registry.OrgID(gone.GetId()).Key() != next[at].ID.Key()) {
 			return nil, r.refuseOrgRelation(gone, "the organisation to remove is not there in the role %s")
 		}
 		next = slices.Delete(next, at, at+1)

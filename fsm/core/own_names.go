@@ -48,7 +48,7 @@ func (r *Context) checkOwnNames(old, next *registry.TLD) error {
 	}
 	for _, name := range ServersOf(&next.Policy) {
 		above := name.AncestorWithLabels(next.Name.Labels() + 1)
-		if !name.IsBelow(next.Name) || old != nil && policy.OwnName(&old.Policy, above) != "" {
+		if !name.IsBelow(next.Name) || (old != nil && policy.OwnName(&old.Policy, above) != "") {
 			continue
 		}
 		if domain, found := r.tx.Domain(above); found && isCustomersName(domain) {

@@ -45,7 +45,7 @@ func (r *Context) markOwnRecordsDirty(old, next *registry.TLD) {
 	for _, record := range records {
 		r.MarkDirty(next.Name, record.Name)
 	}
-	if next.Policy.Automation.DSYNC || old != nil && old.Policy.Automation.DSYNC {
+	if next.Policy.Automation.DSYNC || (old != nil && old.Policy.Automation.DSYNC) {
 		r.MarkDirty(next.Name, policy.NotifyName(next.Name))
 	}
 }

@@ -123,7 +123,7 @@ func sameIdentity(people []*registry.Person, p *registry.Person) *registry.Perso
 		if other.Registrar == p.Registrar && other.Name == p.Name {
 			continue
 		}
-		if len(p.CertificateSHA256) > 0 && bytes.Equal(p.CertificateSHA256, other.CertificateSHA256) || p.OpenID.Subject != "" && p.OpenID == other.OpenID {
+		if (len(p.CertificateSHA256) > 0 && bytes.Equal(p.CertificateSHA256, other.CertificateSHA256)) || (p.OpenID.Subject != "" && p.OpenID == other.OpenID) {
 			return other
 		}
 	}

@@ -191,7 +191,7 @@ func (r *Context) planStop(c *fsmpb.PlanStop) (*fsmpb.Result, error) {
 		role = registry.PolicyRole
 	}
 	switch person, hasRoles := r.tx.StaffPerson(r.actor.GetId()); {
-	case !found || hasRoles && !SeesPlan(&r.tx.ReadTx, r.actor.GetId(), person.TLDs, p):
+	case !found || (hasRoles && !SeesPlan(&r.tx.ReadTx, r.actor.GetId(), person.TLDs, p)):
 		return nil, NoSuchPlan(c.GetPlan())
 	case hasRoles && !person.Has(role):
 		return nil, Refuse(registry.CodeAuthorization, "role", role.String(),

@@ -127,7 +127,7 @@ func planStaysWithin(tx *store.ReadTx, operator string, tlds []registry.DomainNa
 // SeesPlan reports whether a member of staff, whose roles may be limited to some TLDs, may see a plan.
 func SeesPlan(tx *store.ReadTx, operator string, tlds []registry.DomainName, p *store.Plan) bool {
 	isOutside := func(tld registry.DomainName) bool { return !slices.Contains(tlds, tld) }
-	return len(tlds) == 0 || len(p.TLDs) > 0 && !slices.ContainsFunc(p.TLDs, isOutside) && SeesSecret(tx, operator, tlds, p.SecretCase)
+	return len(tlds) == 0 || (len(p.TLDs) > 0 && !slices.ContainsFunc(p.TLDs, isOutside) && SeesSecret(tx, operator, tlds, p.SecretCase))
 }
 
 const (
@@ -144,7 +144,7 @@ func (k *Checker) planAdd(c *fsmpb.PlanAdd) {
 	}
 	k.Require(len(c.GetItems()) > 0, "items", "", "the list is empty, so nothing was changed")
 	k.Count("items", len(c.GetItems()), MaxItemsAdded)
-	isWord := func(text string) bool { return text == "" || IsLine(text) && len(text) <= MaxTextChars }
+	isWord := func(text string) bool { return text == "" || (IsLine(text) && len(text) <= MaxTextChars) }
 	for _, item := range c.GetItems() {
 		isValid := isWord(item.GetName()) && isWord(item.GetRoid()) && item.GetKind() <= 255 && max(len(item.GetParts()), len(item.GetRemarks())) <= maxItemParts
 		for _, part := range item.GetParts() {

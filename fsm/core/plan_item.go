@@ -153,7 +153,7 @@ func (c *itemChange) changeName(command Command) error {
 // a name that has changed since the preview.
 func onlyProtects(action *fsmpb.PlanAction) bool {
 	update := action.GetDomainServerUpdate()
-	return action.GetDomainLock() != nil || update != nil && len(update.GetRemoveStatuses()) == 0
+	return action.GetDomainLock() != nil || (update != nil && len(update.GetRemoveStatuses()) == 0)
 }
 
 // narrowToMissing removes from a command whatever is already true of the domain, and reports

@@ -83,7 +83,7 @@ func (r *Context) stepOfMove(p *store.Plan, from registry.RegistrarID) registry.
 	var items []*fsmpb.PlanItem
 	r.observe = func(c change) {
 		d, isDomain := c.(*domainChange)
-		if !isDomain || d.old == nil || d.old.Sponsor != from || d.next != nil && d.next.Sponsor == from {
+		if !isDomain || d.old == nil || d.old.Sponsor != from || (d.next != nil && d.next.Sponsor == from) {
 			return
 		}
 		item := &fsmpb.PlanItem{Kind: uint32(registry.KindDomain), Name: string(d.old.Name), Roid: string(d.old.ROID), Outcome: registry.ItemChanged}

@@ -24,7 +24,7 @@ func IsVariantPart(part *fsmpb.UndoPart) bool {
 
 func variantsReached(tx *store.ReadTx, action *fsmpb.PlanAction, d *registry.Domain) []*registry.Domain {
 	set := action.GetDomainServerSet()
-	if action.GetDomainServerTransfer() != nil || set != nil && set.Registrant != nil && registry.ContactID(set.GetRegistrant()).Key() != d.Registrant.Key() {
+	if action.GetDomainServerTransfer() != nil || (set != nil && set.Registrant != nil && registry.ContactID(set.GetRegistrant()).Key() != d.Registrant.Key()) {
 		return policy.VariantsOfSameHolder(tx, d)
 	}
 	return nil

@@ -55,7 +55,7 @@ func (r *Context) deletionOf(d *registry.Domain) *store.Version {
 		deletion = v
 		return true
 	})
-	if seen == limit || deletion != nil && isImported(deletion) { // it was deleted in another registry
+	if seen == limit || (deletion != nil && isImported(deletion)) { // it was deleted in another registry
 		return nil
 	}
 	return deletion

@@ -55,7 +55,7 @@ func IsAuthor(p *registry.Proposal, operator string) bool {
 // IsSender reports whether the operator made the proposal, or created the API token with which it
 // was made. Such an operator cannot approve it.
 func IsSender(p *registry.Proposal, operator string) bool {
-	return p.Group != registry.ApproveRegistration && (p.Author == operator || p.TokenCreator != "" && p.TokenCreator == operator)
+	return p.Group != registry.ApproveRegistration && (p.Author == operator || (p.TokenCreator != "" && p.TokenCreator == operator))
 }
 
 // SeesProposal reports whether a member of staff may see a proposal. Staff whose roles are limited

@@ -107,5 +107,5 @@ func versionToKeep(tx *store.ReadTx, command Command) string {
 func (rules *Rules) isKeptVersion(tx *store.ReadTx, p *registry.Proposal) bool {
 	command := rules.Proposed(p)
 	return p.Seen == versionToKeep(tx, command) ||
-		tx.FeatureLevel() >= registry.LevelBindings && p.Seen == baseVersion(tx, command)+identitiesAtLevel6(tx, command)
+		(tx.FeatureLevel() >= registry.LevelBindings && p.Seen == baseVersion(tx, command)+identitiesAtLevel6(tx, command))
 }

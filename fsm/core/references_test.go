@@ -126,7 +126,7 @@ func commandsThatCanWait(t *testing.T, rules *Rules) (messages []protoreflect.Me
 			command := &fsmpb.Command{}
 			command.ProtoReflect().Set(bodies.Get(i), command.ProtoReflect().NewField(bodies.Get(i)))
 			from := rules.Lookup(command).row.From
-			if from&fromRegistrar != 0 || from&FromOperatorCall != 0 && baseVersion(&tx.ReadTx, rules.Lookup(command)) != "" || command.GetPortalRequest() != nil {
+			if from&fromRegistrar != 0 || (from&FromOperatorCall != 0 && baseVersion(&tx.ReadTx, rules.Lookup(command)) != "") || command.GetPortalRequest() != nil {
 				messages = append(messages, bodies.Get(i).Message())
 			}
 		}

@@ -85,14 +85,14 @@ func (k *Checker) TermsDays(days uint32) {
 }
 
 func (k *Checker) Reference(reference string) {
-	k.Require(reference == "" || IsLine(reference) && len(reference) <= MaxReferenceBytes && strings.Trim(reference, " ") == reference,
+	k.Require(reference == "" || (IsLine(reference) && len(reference) <= MaxReferenceBytes && strings.Trim(reference, " ") == reference),
 		"reference", reference, "a reference is one line of at most %d bytes that neither begins nor ends with a space", MaxReferenceBytes)
 }
 
 // BookingDay checks the day that staff give for a payment. It may be empty.
 func (k *Checker) BookingDay(day string, isPayment bool) {
 	_, err := time.Parse(time.DateOnly, day)
-	k.Require(day == "" || err == nil && day >= "1971", "booked_on", day, "want the day on which the bank booked it, such as 2027-03-31")
+	k.Require(day == "" || (err == nil && day >= "1971"), "booked_on", day, "want the day on which the bank booked it, such as 2027-03-31")
 	k.Require(day == "" || isPayment, "booked_on", day, "only a payment has a booking day")
 }
 

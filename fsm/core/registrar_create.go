@@ -119,7 +119,7 @@ func (r *Context) requireWebAddress(text string) error {
 		scheme, rest = "https", text
 	}
 	host, _, _ := strings.Cut(rest, "/")
-	if scheme != "https" && scheme != "http" || !strings.Contains(host, ".") || strings.Contains(host, "@") || strings.ContainsAny(text, " \t\"<>") {
+	if (scheme != "https" && scheme != "http") || !strings.Contains(host, ".") || strings.Contains(host, "@") || strings.ContainsAny(text, " \t\"<>") {
 		return Refuse(registry.CodeParameterSyntax, "url", text, "a web address is written as https://www.example.com")
 	}
 	return nil

@@ -89,7 +89,7 @@ func (r *Context) movedTLDs(move *store.RegistrarMove, from *registry.Registrar)
 	}
 	var tlds []*registry.TLD
 	for _, tld := range r.tx.TLDs() {
-		if r.tx.NamesOf(tld.Name, from.ID) > 0 || !r.tx.HasNameCounts() && slices.Contains(from.TLDs, tld.Name) {
+		if r.tx.NamesOf(tld.Name, from.ID) > 0 || (!r.tx.HasNameCounts() && slices.Contains(from.TLDs, tld.Name)) {
 			tlds = append(tlds, tld)
 		}
 	}

@@ -243,7 +243,7 @@ func (r *Context) moveContact(move *store.RegistrarMove, c *registry.Contact) bo
 
 // moveHost hands over an external host. Subordinate hosts follow their domains.
 func (r *Context) moveHost(move *store.RegistrarMove, h *registry.Host) bool {
-	if h.Sponsor != move.From || move.TLD != "" && !r.hostServesOnly(move, h) {
+	if h.Sponsor != move.From || (move.TLD != "" && !r.hostServesOnly(move, h)) {
 		return false
 	}
 	if above, found := r.tx.Domain(h.Superordinate); found && above.Sponsor != move.To {
@@ -272,7 +272,7 @@ func (r *Context) hostServesOnly(move *store.RegistrarMove, h *registry.Host) bo
 // moveOrg hands over an organisation. In a move of one TLD, an organisation that other objects use
 // stays, and the moved names lose their links to it.
 func (r *Context) moveOrg(move *store.RegistrarMove, o *registry.Org) bool {
-	if o.Sponsor != move.From || move.TLD != "" && !r.orgServesOnly(move, o) {
+	if o.Sponsor != move.From || (move.TLD != "" && !r.orgServesOnly(move, o)) {
 		return false
 	}
 	next := *o

@@ -102,7 +102,7 @@ func requirePersonCapacity(people []*registry.Person, registrar registry.Registr
 			count++
 		}
 	}
-	if count > maxPeople || registrar != "" && count > assuredPeople && len(people) > maxPeople {
+	if count > maxPeople || (registrar != "" && count > assuredPeople && len(people) > maxPeople) {
 		return Refuse(registry.CodeParameterPolicy, "registrar", string(registrar), "the limit of %d people is reached: remove one first", maxPeople)
 	}
 	if registrar != "" && count > maxPeopleOfRegistrar {

@@ -27,12 +27,12 @@ func (k *Checker) Tax(t *fsmpb.BillingTax) {
 func (k *Checker) TaxCategory(t *fsmpb.BillingTax) {
 	category := registry.TaxCategory(t.GetCategory())
 	rate := registry.FormatPercent(int64(t.GetRate()))
-	k.Require(slices.Contains(registry.TaxCategories(), category) || category == "" && t.GetRate() == 0 && t.GetNote() == "", "tax_category", t.GetCategory(),
+	k.Require(slices.Contains(registry.TaxCategories(), category) || (category == "" && t.GetRate() == 0 && t.GetNote() == ""), "tax_category", t.GetCategory(),
 		"want S (standard rate), Z (zero rate), E (exempt), AE (reverse charge) or O (outside the scope of VAT)")
 	k.Require((category == registry.TaxStandard) == (t.GetRate() != 0) && t.GetRate() <= registry.WholeTaxRate, "tax_rate", rate,
 		"category S needs a rate above 0 and up to 100 percent, and the others have none")
 	k.Require(category != registry.TaxExempt || t.GetNote() != "", "tax_note", "", "category E needs a note that says why the sale is exempt")
-	k.Require(category != registry.TaxStandard && category != registry.TaxZeroRated || t.GetNote() == "",
+	k.Require((category != registry.TaxStandard && category != registry.TaxZeroRated) || t.GetNote() == "",
 		"tax_note", t.GetNote(), "only the categories E, AE and O have a note")
 }
 
@@ -65,7 +65,7 @@ func TaxChangesFromProto(given []*fsmpb.BillingTaxChange) (changes []registry.Ta
 func RequireOpenDays(books *store.Books, old, next []registry.TaxChange) error {
 	for _, c := range next {
 		month := registry.MonthOf(c.From)
-		isClosed := month <= books.Closed || books.Closing != nil && month == books.Closing.Month && c.From.Day() > 1
+		isClosed := month <= books.Closed || (books.Closing != nil && month == books.Closing.Month && c.From.Day() > 1)
 		if isClosed && !slices.ContainsFunc(old, func(o registry.TaxChange) bool { return o.From.Equal(c.From) }) {
 			return Refuse(registry.CodeParameterRange, "tax_change", c.From.Format(time.DateOnly),
 				"%s is closed or being closed, so its tax cannot change; give a day in an open month, and correct invoices with credit notes", month)

@@ -31,7 +31,7 @@ func casesOfCause(tx *store.ReadTx, command Command) (cited, secret string) {
 	if tx.FeatureLevel() >= registry.LevelCaseOfReason {
 		cited = id
 	}
-	if file, found := tx.CaseFile(id); found && file.IsSecret || !found && command.GetCaseOpen().GetSecret() {
+	if file, found := tx.CaseFile(id); (found && file.IsSecret) || (!found && command.GetCaseOpen().GetSecret()) {
 		secret = id
 	}
 	return cited, secret

@@ -67,7 +67,7 @@ func (r *Context) hasServers(d *registry.Domain, servers []*fsmpb.HostAttribute)
 		if host, found := r.tx.Host(name); found {
 			have = host.Addresses
 		}
-		return !slices.Contains(names, name) || len(want) > 0 && !slices.Equal(have, want)
+		return !slices.Contains(names, name) || (len(want) > 0 && !slices.Equal(have, want))
 	})
 }
 

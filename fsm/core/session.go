@@ -69,7 +69,7 @@ func (r *Context) takeProof(c *fsmpb.SessionOpen, person *registry.Person, login
 		key := logins.Passkey(c.GetProof())
 		// A counter that does not rise indicates a cloned key (WebAuthn section 6.1.1). Keys that
 		// are meant to be copied have no counter.
-		if key == nil || !createdAt.After(key.ChallengedAt) || key.SignCount > 0 && c.GetSignCount() <= key.SignCount {
+		if key == nil || !createdAt.After(key.ChallengedAt) || (key.SignCount > 0 && c.GetSignCount() <= key.SignCount) {
 			return false
 		}
 		key.ChallengedAt = createdAt
@@ -134,8 +134,8 @@ func (r *Context) actingPerson() (*registry.Person, bool) {
 func (r *Context) onIdentityChanged(next *registry.Person) {
 	logins := r.tx.LoginsOf(next.Registrar, next.Name)
 	old, found := r.tx.Person(next.Registrar, next.Name)
-	if found && (len(old.CertificateSHA256) > 0 && !bytes.Equal(old.CertificateSHA256, next.CertificateSHA256) ||
-		old.OpenID.Subject != "" && old.OpenID != next.OpenID) {
+	if found && ((len(old.CertificateSHA256) > 0 && !bytes.Equal(old.CertificateSHA256, next.CertificateSHA256)) ||
+		(old.OpenID.Subject != "" && old.OpenID != next.OpenID)) {
 		logins.Sessions = nil
 		logins.Passkeys = nil
 		logins.APITokens = nil
@@ -154,7 +154,7 @@ func (r *Context) onIdentityChanged(next *registry.Person) {
 // revoked. isOfAll is set if all their certificates are revoked.
 func (r *Context) onCertificateRevoked(name string, isOfAll bool) {
 	person, found := r.tx.Person("", name)
-	isRevoked := isOfAll && found && person.OpenID.Subject != "" || r.tx.LoginsOf("", name).IsRevoked
+	isRevoked := (isOfAll && found && person.OpenID.Subject != "") || r.tx.LoginsOf("", name).IsRevoked
 	r.tx.PutLogins(&registry.Logins{Name: name, IsRevoked: isRevoked})
 	r.endSecretsCreatedBy("", name)
 }
@@ -172,7 +172,7 @@ func (k *Checker) loginOwner(registrar, name string) {
 
 func (k *Checker) loginMethod(method uint32) {
 	isInvitation := method == uint32(registry.LoginByInvitation) && k.Level >= registry.LevelOnboarding
-	k.Require(isInvitation || method >= uint32(registry.LoginByCertificate) && method <= uint32(registry.LoginByPasskey),
+	k.Require(isInvitation || (method >= uint32(registry.LoginByCertificate) && method <= uint32(registry.LoginByPasskey)),
 		"way", "", "there is no such way to log in")
 }
 

@@ -96,7 +96,7 @@ func (r *Context) takeDueStep(tld *registry.TLD, d *registry.Domain, due store.D
 		r.verificationDue(tld, d)
 	case r.StandsStill(reviewPeriod, d):
 		r.extendReview(d)
-	case d.Pending != nil && (!d.Pending.EndsAt.After(due.At) || IsUngranted(d) && r.Has(registry.LevelRequestLife)):
+	case d.Pending != nil && (!d.Pending.EndsAt.After(due.At) || (IsUngranted(d) && r.Has(registry.LevelRequestLife))):
 		r.refuseRequest(tld, d, registry.ProposalLapsed, registry.CodeOK)
 	case d.Transfer.IsPending() && !d.Transfer.ActAt.After(due.At):
 		r.endDomainTransfer(tld, d)

@@ -93,7 +93,7 @@ func (r *Context) publishNewPolicy(old, tld *registry.TLD) {
 	r.republishParked(old, tld)
 	r.markApexDirty(old)
 	r.noteShorterTTLs(old, tld)
-	if policy.ChangesTTLs(old, tld) || r.Has(registry.LevelRepublishFairly) && policy.ChangesSigned(old, tld) {
+	if policy.ChangesTTLs(old, tld) || (r.Has(registry.LevelRepublishFairly) && policy.ChangesSigned(old, tld)) {
 		r.tx.PutTask(store.TaskRepublish, string(tld.Name), "")
 	}
 }
@@ -102,7 +102,7 @@ func (r *Context) publishNewPolicy(old, tld *registry.TLD) {
 // schemas. A suffix that feature level 4 allowed can stay.
 func (r *Context) checkROIDSuffix(old, next *registry.TLD) error {
 	suffix := next.Policy.ROIDSuffix
-	if !r.Has(registry.LevelROIDSuffix) || !strings.Contains(suffix, "_") || old != nil && old.Policy.ROIDSuffix == suffix {
+	if !r.Has(registry.LevelROIDSuffix) || !strings.Contains(suffix, "_") || (old != nil && old.Policy.ROIDSuffix == suffix) {
 		return nil
 	}
 	return Refuse(registry.CodeParameterPolicy, "roid_suffix", suffix, "the schema of EPP allows no underscore in the suffix of a ROID (RFC 5730 section 4.2)")

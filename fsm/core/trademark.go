@@ -91,12 +91,12 @@ func (k *Checker) tmchLoad(c *fsmpb.TmchLoad) {
 	list := registry.TrademarkList(c.GetList())
 	k.Require(slices.Contains(registry.TrademarkLists(), list), "list", "", "the lists are dnl, surl, smdrl and crl")
 	k.TimeInRange("created", c.GetCreatedAtMs())
-	k.Require(c.GetCreatedAtMs() != 0 || c.GetStep() != fsmpb.TmchLoad_BEGIN && c.GetStep() != fsmpb.TmchLoad_END,
+	k.Require(c.GetCreatedAtMs() != 0 || (c.GetStep() != fsmpb.TmchLoad_BEGIN && c.GetStep() != fsmpb.TmchLoad_END),
 		"created", "", "a list needs the time at which it was made")
 	k.Count("entries", len(c.GetPut())+len(c.GetRemove()), MaxTrademarkChanges)
 	for _, e := range c.GetPut() {
 		k.Require(policy.IsTrademarkKey(e.GetKey()), "entries", "", "a key has 1 to 63 small letters, digits and hyphens")
-		k.Require(list == registry.ClaimsList && policy.IsLookupKey(e.GetLookupKey()) || list != registry.ClaimsList && e.GetLookupKey() == "",
+		k.Require((list == registry.ClaimsList && policy.IsLookupKey(e.GetLookupKey())) || (list != registry.ClaimsList && e.GetLookupKey() == ""),
 			"entries", e.GetKey(), "the entries of the claims list, and no others, have a lookup key")
 		k.TimeInRange("entries", e.GetListedAtMs())
 	}

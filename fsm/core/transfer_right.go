@@ -15,7 +15,7 @@ func (r *Context) requireReceiver(id registry.RegistrarID, tld registry.DomainNa
 	}
 	registrar, found := r.tx.Registrar(id)
 	switch {
-	case !found || registrar.State != registry.RegistrarActive && !registrar.AwaitsActivation:
+	case !found || (registrar.State != registry.RegistrarActive && !registrar.AwaitsActivation):
 		return Refuse(registry.CodeNotTransferable, "clID", string(id), "the registrar that asked for the object may not change anything any more")
 	case tld != "" && !slices.Contains(registrar.TLDs, tld):
 		return Refuse(registry.CodeNotTransferable, "clID", string(id), "the registrar that asked for the object is not accredited for .%s any more", tld)

@@ -112,7 +112,7 @@ func (c *itemChange) versionsOf(part *fsmpb.UndoPart) (PartVersions, error) {
 	isLink := found && v.First.Kind == registry.KindDomain && isLinkPart(part.GetPart())
 	leaves, returns := isLink && !v.First.Deleted && v.Before.Domain().Sponsor != v.First.Domain().Sponsor, isLink && isStaffTransfer(v.Last)
 	switch {
-	case !found || !leaves && !isOwn(v.First) || !returns && !isOwn(v.Last) && part.GetPart() != partTransfer:
+	case !found || (!leaves && !isOwn(v.First)) || (!returns && !isOwn(v.Last) && part.GetPart() != partTransfer):
 		return v, Refuse(registry.CodeParameterPolicy, "part", part.GetPart(), "the history has no such change by this actor")
 	case v.Before.Kind != registry.KindContact || part.GetPart() == partCode || part.GetPart() == partTransfer:
 	case v.Before.IsErased || c.tx.IsErased(c.roid()) || c.tx.IsBeingErased(c.roid()):
@@ -198,7 +198,7 @@ func (k undoKind[T]) formerValue(c *itemChange, part objectPart[T], present *T, 
 	case part.same(present, left) && !part.same(present, former):
 		return former, nil
 	}
-	isShared := part.name == partNameServers || part.name == partRegistrant && part.same(present, former)
+	isShared := part.name == partNameServers || (part.name == partRegistrant && part.same(present, former))
 	if earlier := c.versionBeforePlan(c.roid()); isShared && earlier != nil && part.same(k.decode(earlier), left) {
 		return former, nil // the plan itself has renamed one of the hosts since, or changed a variant
 	}

@@ -22,7 +22,7 @@ func grantsRequest(tx *store.ReadTx, u *fsmpb.Undo, roid registry.ROID, v *store
 	tx.VersionsBack(roid, v.Index, v.InEntry, func(earlier *store.Version) bool {
 		pending := earlier.Domain().Pending
 		walked++
-		if !pending.IsUpdate() || request != nil && pending.Proposal != number {
+		if !pending.IsUpdate() || (request != nil && pending.Proposal != number) {
 			return false
 		}
 		request = earlier
@@ -113,5 +113,5 @@ func (c *itemChange) isLinkedByActor(roid registry.ROID, use usage) bool {
 		roles = earlier
 		return isOwn && len(roles) > 0
 	})
-	return isComplete && isOwn && (len(roles) == 0 || use.allowsNewNames && c.isActors(roid, newer))
+	return isComplete && isOwn && (len(roles) == 0 || (use.allowsNewNames && c.isActors(roid, newer)))
 }

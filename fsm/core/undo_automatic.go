@@ -75,7 +75,7 @@ func (s *undoSearch) hasActorsAddresses(d *registry.Domain, at registry.LogPlace
 			var newer *store.Version
 			s.tx.VersionsBack(roid, at.Index, at.InEntry, func(v *store.Version) bool {
 				switch {
-				case v.Deleted || newer == nil && v.Key != string(name):
+				case v.Deleted || (newer == nil && v.Key != string(name)):
 					return false
 				case newer != nil && !slices.Equal(v.Host().Addresses, newer.Host().Addresses):
 					has = has || isToUndo(s.undo, newer) || s.automatic[newer.Place()]
@@ -109,7 +109,7 @@ func (s *undoSearch) noteAutomatic(v *store.Version) {
 func (f *runFinder[T]) isAskedByActor(v *store.Version) bool {
 	d, isDomain := any(f.present).(*registry.Domain)
 	if isDomain && isAutomaticChange(v) &&
-		(f.hasActorsValue(partNameServers) || (!d.IsSigned() || f.hasActorsValue(partDS)) && f.hasActorsAddresses(d, v.Place())) {
+		(f.hasActorsValue(partNameServers) || ((!d.IsSigned() || f.hasActorsValue(partDS)) && f.hasActorsAddresses(d, v.Place()))) {
 		f.noteAutomatic(v)
 	}
 	return f.automatic[v.Place()]

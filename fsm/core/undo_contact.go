@@ -24,7 +24,7 @@ func (c *itemChange) undoContact() error {
 	}
 	c.behalf = wanted.Sponsor
 	undoContacts().takeBack(c, wanted, func(part string, _ *registry.Contact, v PartVersions) error {
-		endsTransfer := part == partTransfer || part == partCode && !samePendingTransfer(wanted.Transfer, v.Last.Contact().Transfer)
+		endsTransfer := part == partTransfer || (part == partCode && !samePendingTransfer(wanted.Transfer, v.Last.Contact().Transfer))
 		if endsTransfer && !isDeleted && present.Transfer.IsPending() {
 			present = c.failContactTransfer(present, registry.TransferServerCancelled, c.now)
 			*wanted = *present

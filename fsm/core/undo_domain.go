@@ -59,7 +59,7 @@ func (c *itemChange) undoDomain() error {
 		return nil
 	}
 	if part := c.undone[0].GetPart(); len(c.undone) == 1 &&
-		(part == partLock || part == partNameServers && sameNameServers(old, &u.next) || part == partRegistrant && old.Registrant == u.next.Registrant) {
+		(part == partLock || (part == partNameServers && sameNameServers(old, &u.next)) || (part == partRegistrant && old.Registrant == u.next.Registrant)) {
 		// The change is already written: by lifting the lock, by the rename of the host, or by the
 		// item of a variant.
 		return nil
@@ -332,7 +332,7 @@ func (u *domainUndo) hasServersOf(version *store.Version) bool {
 	walked := 0
 	u.past.VersionsBack(u.roid(), version.Index, version.InEntry, func(v *store.Version) bool {
 		earlier := serversOf(v.Domain())
-		isOwn := slices.Equal(earlier, servers) || u.isActors(u.roid(), version) || isAutomaticChange(version) && !slices.Equal(servers, wanted)
+		isOwn := slices.Equal(earlier, servers) || u.isActors(u.roid(), version) || (isAutomaticChange(version) && !slices.Equal(servers, wanted))
 		walked++
 		if !isOwn || version.At.UnixMilli() < u.action.GetUndo().GetSinceMs() {
 			return false
@@ -439,7 +439,7 @@ func (u *domainUndo) requireSameContact(id registry.ContactID, change *store.Ver
 	}
 	first := u.creationAfter(&contact.Provenance, change)
 	isOther := first != nil && !u.isSuccessor(contact, change)
-	if isOther || contact.Sponsor != u.old.Sponsor && (first != nil || !contact.TransferredAt.Before(change.At)) {
+	if isOther || (contact.Sponsor != u.old.Sponsor && (first != nil || !contact.TransferredAt.Before(change.At))) {
 		return Refuse(registry.CodeConflict, "contact", string(id), "the id has passed to another contact or registrar since")
 	}
 	registrar, _ := u.tx.Registrar(u.old.Sponsor)

@@ -129,8 +129,8 @@ func changedObjects(tx *store.ReadTx, u *fsmpb.Undo, interrupted func() error) (
 // "person:", and the actor's registrar.
 func isCalled(actor, name string) bool {
 	kind, id, _ := strings.Cut(actor, ":")
-	return name == actor || name == id && kind != "plan" || kind == "person" && strings.HasSuffix(id, "/"+name) ||
-		kind == "token" && name == registry.APITokenTransaction+id
+	return name == actor || (name == id && kind != "plan") || (kind == "person" && strings.HasSuffix(id, "/"+name)) ||
+		(kind == "token" && name == registry.APITokenTransaction+id)
 }
 
 // itemOfChange returns the plan item for a change. It returns nil for proposals and plans, because

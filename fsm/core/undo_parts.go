@@ -238,7 +238,7 @@ func sameDeletion(a, b *registry.Domain) bool {
 }
 
 func samePendingTransfer(a, b *registry.Transfer) bool {
-	return a.IsPending() == b.IsPending() && (!a.IsPending() || a.Requester == b.Requester && a.RequestedAt.Equal(b.RequestedAt))
+	return a.IsPending() == b.IsPending() && (!a.IsPending() || (a.Requester == b.Requester && a.RequestedAt.Equal(b.RequestedAt)))
 }
 
 func findPart(parts []*fsmpb.UndoPart, name string) *fsmpb.UndoPart {

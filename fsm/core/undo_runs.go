@@ -74,7 +74,7 @@ func (k undoKind[T]) findParts(s *undoSearch, item *fsmpb.PlanItem) {
 		addRemark(item, "", registry.LeftNew)
 	}
 	tx.HistoryFrom(f.roid, from, func(v *store.Version) bool {
-		hasTakenName = hasTakenName || isNew && f.hasNameOfOlder(v, from)
+		hasTakenName = hasTakenName || (isNew && f.hasNameOfOlder(v, from))
 		switch {
 		case v.Deleted && f.present != nil && isToUndo(u, v):
 			item.Parts = append(item.Parts, &fsmpb.UndoPart{Part: partDeletion, First: placeOfVersion(v), Last: placeOfVersion(v)})
@@ -121,7 +121,7 @@ func (f *runFinder[T]) read(v *store.Version) {
 	if from == f.home && to != f.home {
 		f.leave(v)
 	}
-	isOwn := isToUndo(f.undo, v) || f.isInForce(partRequest) && grantsRequest(f.tx, f.undo, f.roid, v)
+	isOwn := isToUndo(f.undo, v) || (f.isInForce(partRequest) && grantsRequest(f.tx, f.undo, f.roid, v))
 	f.extendRuns(next, v, isOwn && from == to)
 	if (from != f.home || to != f.home) && f.isRegistrantChosen(v) {
 		f.absences[len(f.absences)-1].links = nil
@@ -140,7 +140,7 @@ func (f *runFinder[T]) extendRuns(next *T, v *store.Version, isOwn bool) {
 	for _, part := range f.parts {
 		switch run := f.runs[part.name]; {
 		case part.same(f.present, next):
-		case isOwn && (run.goesOn() || run != nil && part.keepsAdded != nil && part.keepsAdded(f.present, run.former, run.left)):
+		case isOwn && (run.goesOn() || (run != nil && part.keepsAdded != nil && part.keepsAdded(f.present, run.former, run.left))):
 			*run = changeRun[T]{first: run.first, last: placeOfVersion(v), former: run.former, left: next, isMixed: run.isMixed || !run.goesOn()}
 		case isOwn:
 			f.runs[part.name] = &changeRun[T]{first: placeOfVersion(v), last: placeOfVersion(v), former: f.present, left: next}
@@ -159,7 +159,7 @@ func (f *runFinder[T]) extendRuns(next *T, v *store.Version, isOwn bool) {
 func (f *runFinder[T]) leave(v *store.Version) {
 	away := &absence[T]{before: f.present, links: map[string]*changeRun[T]{}}
 	f.absences = append(f.absences, away)
-	if v.Kind != registry.KindDomain || !isToUndo(f.undo, v) && !f.isInForce(partTransfer) && !f.isInForce(partCode) {
+	if v.Kind != registry.KindDomain || (!isToUndo(f.undo, v) && !f.isInForce(partTransfer) && !f.isInForce(partCode)) {
 		return
 	}
 	for _, part := range []string{partRegistrant, partContacts} {

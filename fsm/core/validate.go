@@ -98,7 +98,7 @@ func (k *Checker) statuses(add, remove []string) {
 
 func (k *Checker) authInfo(a *fsmpb.AuthInfo) {
 	set := len(a.GetHash()) > 0
-	k.Require(!set || len(a.GetHash()) == sha256Octets && len(a.GetSalt()) >= 8 && len(a.GetSalt()) <= 32,
+	k.Require(!set || (len(a.GetHash()) == sha256Octets && len(a.GetSalt()) >= 8 && len(a.GetSalt()) <= 32),
 		"authInfo", "", "authorisation information is a salted SHA-256")
 }
 
@@ -151,7 +151,7 @@ func (k *Checker) clusterInit(c *fsmpb.ClusterInit) {
 func (k *Checker) node(n *fsmpb.Node) {
 	k.Require(len(n.GetId()) >= 1 && len(n.GetId()) <= 63, "node", n.GetId(), "a node id has 1 to 63 characters")
 	for _, c := range []byte(n.GetId()) {
-		ok := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '-' || c == '_' || c == '.'
+		ok := (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_' || c == '.'
 		k.Require(ok, "node", n.GetId(), "a node id is made of letters, digits, dots, hyphens and underscores")
 	}
 	k.Require(len(n.GetRaftAddress()) <= 300 && len(n.GetGrpcAddress()) <= 300, "node", n.GetId(), "an address has at most 300 characters")
@@ -284,7 +284,7 @@ func IsLine(s string) bool {
 }
 
 func (k *Checker) OptionalLine(field, value string) {
-	k.Require(value == "" || IsLine(value) && len(value) <= MaxTextChars, field, value, "want one line of at most %d bytes", MaxTextChars)
+	k.Require(value == "" || (IsLine(value) && len(value) <= MaxTextChars), field, value, "want one line of at most %d bytes", MaxTextChars)
 }
 
 // Accept records err as the result of the check, unless an earlier error is already recorded.

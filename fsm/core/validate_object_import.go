@@ -80,8 +80,8 @@ func (k *Checker) importedObject(o *fsmpb.ImportedObject) {
 	}
 	k.Count("statuses", len(o.GetStatuses()), maxImportedStatuses)
 	k.lines("statuses", o.GetStatuses()...)
-	k.Require(t == nil || t.GetStatus() >= uint32(registry.TransferPending) && t.GetStatus() <= uint32(registry.TransferServerCancelled) &&
-		t.GetRequester() != "" && t.GetRequestedAtMs() != 0 && t.GetActAtMs() != 0, "transfer", "", "a transfer has a status, a requester and its two dates")
+	k.Require(t == nil || (t.GetStatus() >= uint32(registry.TransferPending) && t.GetStatus() <= uint32(registry.TransferServerCancelled) &&
+		t.GetRequester() != "" && t.GetRequestedAtMs() != 0 && t.GetActAtMs() != 0), "transfer", "", "a transfer has a status, a requester and its two dates")
 	k.Require(o.GetSponsor() != "" || o.GetKind() == uint32(registry.KindRegistrar), "sponsor", "", "an object has a registrar")
 	switch o.GetKind() {
 	case uint32(registry.KindRegistrar):
@@ -154,7 +154,7 @@ func (k *Checker) importedDomain(o *fsmpb.ImportedObject) {
 	k.importedPrices(o)
 	isPlain := o.GetTransfer() == nil && len(o.GetPeriods()) == 0 &&
 		!slices.ContainsFunc(o.GetStatuses(), func(s string) bool { return s != string(registry.StatusClientHold) })
-	k.Require(o.GetChargedYears() == 0 || isPlain && o.GetChargedYears() <= policy.MaxTermYears,
+	k.Require(o.GetChargedYears() == 0 || (isPlain && o.GetChargedYears() <= policy.MaxTermYears),
 		"charged", "", "only a plain name is charged, and for no more than the longest term")
 	k.Require(o.GetVariantOrigin() == "" || IsImportableROID(o.GetVariantOrigin()), "variant_origin", o.GetVariantOrigin(),
 		"want the ROID of the first name of the set of variants (RFC 5730 section 2.8)")

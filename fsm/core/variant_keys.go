@@ -36,7 +36,7 @@ func (r *Context) checkIDNChange(old, next *registry.TLD) error {
 // beginRekeying starts or restarts the rekeying task if the IDN tables of a TLD have changed. It
 // starts no task if a single step is enough to show that no key changes.
 func (r *Context) beginRekeying(old, next *registry.TLD) {
-	if !r.Has(registry.LevelIDNTables) || old != nil && policy.SameIDNTables(&old.Policy, &next.Policy) {
+	if !r.Has(registry.LevelIDNTables) || (old != nil && policy.SameIDNTables(&old.Policy, &next.Policy)) {
 		return
 	}
 	if cursor, _ := r.tx.Task(store.TaskVariantKeys, string(next.Name)); strings.HasPrefix(cursor, originsPhase) {

@@ -22,8 +22,8 @@ func (r *Context) fieldsToRecheck(old, next *registry.Contact) []registry.Checke
 	fields := slices.DeleteFunc(registry.CheckedFields(), func(field registry.CheckedField) bool {
 		before := old.Checks.Of(field)
 		after := next.Checks.Of(field)
-		isChanged := before.State != "" && !keepsField(old, next, field) || isFirstNumberUnchecked(old, next, before)
-		return !isChanged && !isSomebodyElse || after.State == registry.CheckVerified || after.IsOpen()
+		isChanged := (before.State != "" && !keepsField(old, next, field)) || isFirstNumberUnchecked(old, next, before)
+		return (!isChanged && !isSomebodyElse) || after.State == registry.CheckVerified || after.IsOpen()
 	})
 	if len(fields) == 0 || !slices.ContainsFunc(r.tx.TLDs(), func(tld *registry.TLD) bool { return tld.Policy.VerifyOnCreate }) {
 		return nil

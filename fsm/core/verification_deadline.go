@@ -186,7 +186,7 @@ func (r *Context) deadlineWithNewRegistrant(old, next *registry.Domain) *registr
 	if !found {
 		return d.Verification
 	}
-	isSameHolder := former != nil && (contact.IsCopy && old.Sponsor != next.Sponsor || r.standsInFor(former, contact))
+	isSameHolder := former != nil && ((contact.IsCopy && old.Sponsor != next.Sponsor) || r.standsInFor(former, contact))
 	if tld, found := r.tx.TLD(next.TLD); found && !isSameHolder && r.party != ByImport {
 		d.Verification = pastWithdrawals(d.Verification, contact.Checks, r.now)
 		return r.deadlineWith(&d, r.requestByPolicy(tld, contact))

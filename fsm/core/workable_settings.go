@@ -26,7 +26,7 @@ func (r *Context) requireCurrencyOf(registrar *registry.Registrar, tlds, had []r
 func (r *Context) requireServersBesideApex(old, tld *registry.TLD) error {
 	isApex := func(s registry.ApexServer) bool { return s.Name == tld.Name }
 	if !r.Has(registry.LevelWorkableSettings) || !slices.ContainsFunc(tld.Policy.ApexServers, isApex) ||
-		old != nil && slices.ContainsFunc(old.Policy.ApexServers, isApex) {
+		(old != nil && slices.ContainsFunc(old.Policy.ApexServers, isApex)) {
 		return nil
 	}
 	return Refuse(registry.CodeParameterPolicy, "apex_servers", string(tld.Name),

@@ -46,7 +46,7 @@ func (r *Context) shedsFindings(old, next *registry.Domain) bool {
 func overturnsFindings(tx *store.ReadTx, c, other *registry.Contact, field registry.CheckedField) bool {
 	verified := other.Checks.Of(field)
 	present := c.Checks.Of(field)
-	if verified.State != registry.CheckVerified || !isByStaff(tx, verified) || FailedByStaff(tx, present) && !verified.At.After(present.At) {
+	if verified.State != registry.CheckVerified || !isByStaff(tx, verified) || (FailedByStaff(tx, present) && !verified.At.After(present.At)) {
 		return false
 	}
 	return !slices.ContainsFunc(c.WrongValues, func(wrong registry.WrongValue) bool {
@@ -181,7 +181,7 @@ func repeatsValue(wrong, c *registry.Contact, field registry.CheckedField) bool 
 			return sameLetters(address, c.Email) || sameLetters(address, c.MailAddress())
 		}
 		isSameMailbox := sameLetters(wrong.MailAddress(), c.MailAddress()) || wrong.AddressKey() == c.AddressKey()
-		return isSameMailbox || has(wrong.Email) && has(wrong.MailAddress())
+		return isSameMailbox || (has(wrong.Email) && has(wrong.MailAddress()))
 	case registry.CheckedPhone:
 		return wrong.Voice.Number != "" && wrong.Voice == c.Voice
 	default:

@@ -52,7 +52,7 @@ func isGuarded(tx *store.ReadTx, zone registry.DomainName) bool {
 func (r *Context) noteZoneMove(old, next *registry.Domain) {
 	d, was, is := cmp.Or(next, old), old != nil && old.IsDelegated(), next != nil && next.IsDelegated()
 	isDecided := old != nil && next != nil && r.isSingleHold(old, next)
-	if !r.Has(registry.LevelWithheldRemovals) || old != nil && was == is && !isDecided {
+	if !r.Has(registry.LevelWithheldRemovals) || (old != nil && was == is && !isDecided) {
 		return
 	}
 	if old == nil && r.tx.CountZoneMoves(d.TLD, store.MoveLeft)+r.tx.CountZoneMoves(d.TLD, store.MoveWithheld) == 0 {

@@ -56,13 +56,13 @@ func orderDepositsOf(ctx *core.Context, tld *registry.TLD) {
 	last, hasStarted := ctx.Tx().Task(store.TaskEscrowDay, string(tld.Name))
 	for back := range escrowCatchUpDays {
 		day := today.AddDate(0, 0, -back)
-		if !tld.WasLiveBefore(day) || back > 0 && (!hasStarted || day.Format(time.DateOnly) <= last) {
+		if !tld.WasLiveBefore(day) || (back > 0 && (!hasStarted || day.Format(time.DateOnly) <= last)) {
 			break
 		}
 		for i := range tld.Policy.Escrow {
 			recipient := &tld.Policy.Escrow[i]
 			d := depositFor(ctx, tld, recipient, day)
-			if _, isDue := policy.DepositOn(recipient, day); isDue && (d.Stage == 0 || d.Stage == registry.DepositGivenUp && d.ArrivedAt.IsZero()) {
+			if _, isDue := policy.DepositOn(recipient, day); isDue && (d.Stage == 0 || (d.Stage == registry.DepositGivenUp && d.ArrivedAt.IsZero())) {
 				d.Stage, d.DueAt = registry.DepositWaiting, policy.AddDays(day, 1)
 				ctx.Tx().PutDeposit(d)
 			}

@@ -45,8 +45,8 @@ func escrowSend(ctx *core.Context, c *fsmpb.EscrowSend) (*fsmpb.Result, error) {
 		recipient := &tld.Policy.Escrow[i]
 		d := depositFor(ctx, tld, recipient, day)
 		_, isDue := policy.DepositOn(recipient, day)
-		matches := c.GetTo() == recipient.To || c.GetTo() == "" && (isDue || d.Stage != 0)
-		if !matches || c.GetGiveUp() && (d.Stage == 0 || !d.IsOpen()) {
+		matches := c.GetTo() == recipient.To || (c.GetTo() == "" && (isDue || d.Stage != 0))
+		if !matches || (c.GetGiveUp() && (d.Stage == 0 || !d.IsOpen())) {
 			continue
 		}
 		isAny = true

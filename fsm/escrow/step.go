@@ -23,10 +23,10 @@ func checkEscrowStep(k *core.Checker, c *fsmpb.EscrowStep) {
 	for _, count := range c.GetCounts() {
 		k.Text("counts", count.GetUri())
 	}
-	k.Require(c.GetKind() != fsmpb.EscrowStep_UPLOADED || c.GetParts() >= 1 && c.GetParts() <= policy.MaxDepositParts,
+	k.Require(c.GetKind() != fsmpb.EscrowStep_UPLOADED || (c.GetParts() >= 1 && c.GetParts() <= policy.MaxDepositParts),
 		"parts", fmt.Sprint(c.GetParts()), "a deposit has 1 to %d parts", policy.MaxDepositParts)
 	k.Require(c.GetKind() != fsmpb.EscrowStep_FAILED ||
-		c.GetProblem() >= 1 && c.GetProblem() < uint32(registry.ProblemNodeLost) || c.GetProblem() == uint32(registry.ProblemNoNames),
+		(c.GetProblem() >= 1 && c.GetProblem() < uint32(registry.ProblemNodeLost)) || c.GetProblem() == uint32(registry.ProblemNoNames),
 		"problem", fmt.Sprint(c.GetProblem()), "there is no such problem")
 }
 

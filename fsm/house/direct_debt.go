@@ -123,7 +123,7 @@ func creditedSince(tx *store.ReadTx, p *registry.PaymentRequest, reference strin
 func debtsPaidBy(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) (rows []*store.LedgerRow) {
 	for number := payment.Number - 1; ; number-- {
 		row, found := tx.LedgerRow(number)
-		if !found || row.Kind != store.LedgerCustomerPayment && row.Kind != store.LedgerCustomerMove {
+		if !found || (row.Kind != store.LedgerCustomerPayment && row.Kind != store.LedgerCustomerMove) {
 			return rows
 		}
 		if row.Kind == store.LedgerCustomerPayment && row.To == store.DebtAccount(p.CustomerNumber) {

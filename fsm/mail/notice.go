@@ -111,7 +111,7 @@ func sweepNotices(ctx *core.Context) bool {
 	var old []*registry.Notice
 	for _, queue := range []store.NoticeQueue{store.OpenNotices, store.FailedNotices, store.DoneNotices} {
 		ctx.Tx().EachNotice(queue, func(n *registry.Notice) bool {
-			if len(old) == MaxNoticesOfStep || n.IsOpen() && !hasTriedEnough(ctx, n.At) || !n.IsOpen() && now.Sub(n.At) < registry.NoticeMemory {
+			if len(old) == MaxNoticesOfStep || (n.IsOpen() && !hasTriedEnough(ctx, n.At)) || (!n.IsOpen() && now.Sub(n.At) < registry.NoticeMemory) {
 				return false
 			}
 			old = append(old, n)
@@ -139,7 +139,7 @@ func sweepNotices(ctx *core.Context) bool {
 func mailDecide(ctx *core.Context, c *fsmpb.MailDecide) (*fsmpb.Result, error) {
 	var chosen []*registry.Notice
 	choose := func(n *registry.Notice) bool {
-		if len(chosen) < MaxNoticesOfStep && (n.State == registry.NoticeFailed || c.GetDrop() && n.IsOpen()) {
+		if len(chosen) < MaxNoticesOfStep && (n.State == registry.NoticeFailed || (c.GetDrop() && n.IsOpen())) {
 			chosen = append(chosen, n)
 		}
 		return len(chosen) < MaxNoticesOfStep
@@ -183,7 +183,9 @@ func checkRecipient(k *core.Checker, text string) {
 }
 
 func checkMailStep(k *core.Checker, c *fsmpb.MailStep) {
-	isShort := func(text string) bool { return text == "" || core.IsLine(text) && len(text) <= core.MaxNoticeKeyBytes }
+	isShort := func(text string) bool {
+		return text == "" || (core.IsLine(text) && len(text) <= core.MaxNoticeKeyBytes)
+	}
 	k.Require(c.GetStep() >= fsmpb.MailStep_QUEUE && c.GetStep() <= fsmpb.MailStep_DROP, "step", "", "there is no such step")
 	k.Require(isShort(c.GetMessageId()), "message_id", "", "want one line of at most %d bytes", core.MaxNoticeKeyBytes)
 	k.Require(time.Duration(c.GetDelaySeconds())*time.Second <= maxNoticeDelay, "delay", "", "a notice waits for at most two days")

@@ -18,7 +18,7 @@ const catchUpTime = time.Hour
 // isPlainName reports whether a name can be used in a URL and on a command line without escaping.
 func isPlainName(name string) bool {
 	for i, c := range []byte(name) {
-		if isWord := c >= 'a' && c <= 'z' || c >= '0' && c <= '9'; !isWord && (i == 0 || c != '-' && c != '_') {
+		if isWord := (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'); !isWord && (i == 0 || (c != '-' && c != '_')) {
 			return false
 		}
 	}

@@ -40,7 +40,7 @@ func checkWebhookSet(k *core.Checker, c *fsmpb.WebhookSet) {
 		k.Require(name != "" && len(name) <= maxEventText, "types", "", "there is no such type of event")
 	}
 	hasSalt := len(c.GetSalt()) == registry.WebhookSaltBytes
-	k.Require(hasSalt || len(c.GetSalt()) == 0 && !c.GetCreate(), "salt", "", "a salt has %d bytes", registry.WebhookSaltBytes)
+	k.Require(hasSalt || (len(c.GetSalt()) == 0 && !c.GetCreate()), "salt", "", "a salt has %d bytes", registry.WebhookSaltBytes)
 	k.Require(len(c.GetKeyId()) <= maxEventText, "key_id", "", "the id of the key is too long")
 }
 
@@ -94,7 +94,7 @@ func newWebhook(ctx *core.Context, c *fsmpb.WebhookSet) (*registry.Webhook, erro
 	}
 	// Staff are exempt from the total, so that registrars cannot use it up for them.
 	sharesTotal := owner != "" || !ctx.Has(registry.LevelSharedBounds)
-	if len(ctx.Tx().WebhooksOf(owner)) >= registry.MaxWebhooksPerOwner || sharesTotal && len(ctx.Tx().Webhooks()) >= registry.MaxWebhooks {
+	if len(ctx.Tx().WebhooksOf(owner)) >= registry.MaxWebhooksPerOwner || (sharesTotal && len(ctx.Tx().Webhooks()) >= registry.MaxWebhooks) {
 		return nil, core.Refuse(registry.CodeParameterPolicy, "name", c.GetName(),
 			"an owner can have %d webhooks and the registry %d: remove one first", registry.MaxWebhooksPerOwner, registry.MaxWebhooks)
 	}

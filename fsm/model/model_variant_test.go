@@ -63,7 +63,7 @@ func (m *Model) hasLockedVariant(d *Domain) bool {
 // shareRegistrant gives all variants the new registrant of the name, or none of them.
 func (m *Model) shareRegistrant(d *Domain) registry.Code {
 	for _, v := range m.variants(d.Name) {
-		if v.Phase == "" && !mayUpdate(v.Statuses, nil, nil) || v.Phase != "pendingRestore" && slices.Contains(v.Statuses, "serverUpdateProhibited") {
+		if (v.Phase == "" && !mayUpdate(v.Statuses, nil, nil)) || (v.Phase != "pendingRestore" && slices.Contains(v.Statuses, "serverUpdateProhibited")) {
 			return registry.CodeStatusProhibits
 		}
 	}

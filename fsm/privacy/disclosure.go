@@ -104,7 +104,8 @@ func checkRequester(k *core.Checker, c *fsmpb.DisclosureGrant) {
 func checkGrantID(k *core.Checker, id string) {
 	k.Require(len(id) >= 1 && len(id) <= 32, "id", id, "the id of a grant has 1 to 32 characters")
 	for _, c := range []byte(id) {
-		k.Require(c >= '0' && c <= '9' || c >= 'A' && c <= 'Z' || c >= 'a' && c <= 'z' || c == '-', "id", id, "the id of a grant has letters, digits and hyphens")
+		k.Require((c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || c == '-',
+			"id", id, "the id of a grant has letters, digits and hyphens")
 	}
 }
 

@@ -192,12 +192,12 @@ func effectsOfErasure(ctx *core.Context, command core.Command) core.Effect {
 		last := ctx.Tx().LastVersionOf(registry.ROID(listed.GetRoid()))
 		return last != nil && core.HasFindings(ctx.Read(), registry.ContactID(last.Key))
 	}
-	if !ctx.Has(registry.LevelWrongValues) || !c.GetFormer() && !slices.ContainsFunc(c.GetContacts(), hasFindings) {
+	if !ctx.Has(registry.LevelWrongValues) || (!c.GetFormer() && !slices.ContainsFunc(c.GetContacts(), hasFindings)) {
 		return 0
 	}
 	plan, _ := PlanErasure(ctx.Read(), c) // the command itself is refused with the error
 	return core.When(slices.ContainsFunc(plan, func(p PlannedErasure) bool {
-		return (c.GetFormer() || p.Stays && len(p.erasures) > 0) && core.HasFindings(ctx.Read(), p.ID)
+		return (c.GetFormer() || (p.Stays && len(p.erasures) > 0)) && core.HasFindings(ctx.Read(), p.ID)
 	}), core.EffectUnlock)
 }
 

@@ -94,14 +94,14 @@ func (p *PlannedErasure) limitToConfirmed(tx *store.ReadTx, confirmed *fsmpb.Con
 	for i := range versions {
 		v := &versions[i]
 		v.IsOwn = confirmed.GetIsWhole() || slices.Contains(confirmed.GetVersions(), uint32(len(versions)-i))
-		hasData = hasData || v.IsOwn && v.Contact.HasValuesIn(registry.AllFields)
-		if i == 0 && v.IsOwn && p.Stays || slices.Contains(confirmed.GetSpared(), uint32(len(versions)-i)) {
+		hasData = hasData || (v.IsOwn && v.Contact.HasValuesIn(registry.AllFields))
+		if (i == 0 && v.IsOwn && p.Stays) || slices.Contains(confirmed.GetSpared(), uint32(len(versions)-i)) {
 			p.spared = append(p.spared, store.SparedVersion{ROID: p.ROID, Place: v.Place})
 		}
 	}
 	p.count(versions)
 	p.leavesLatest = len(versions) > 0 && !versions[0].IsOwn && !tx.IsErased(p.ROID)
-	p.isDone = tx.IsErased(p.ROID) || !confirmed.GetIsWhole() && len(p.numbers) > 0 && !hasData && (p.leavesLatest || !p.IsDeleted)
+	p.isDone = tx.IsErased(p.ROID) || (!confirmed.GetIsWhole() && len(p.numbers) > 0 && !hasData && (p.leavesLatest || !p.IsDeleted))
 	switch {
 	case p.isDone || len(p.numbers) == 0:
 		p.leaveAlone()

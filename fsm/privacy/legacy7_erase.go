@@ -22,7 +22,7 @@ func planUnlisted(tx *store.ReadTx, c *fsmpb.ContactErase, named registry.ROID) 
 		return nil, core.Refuse(registry.CodeParameterPolicy, "id", c.GetId(),
 			"the contact has more than %d copies, which is more than one erasure covers: set a retention period instead", len(related))
 	}
-	if tx.FeatureLevel() >= registry.LevelConfirmedErasure && (len(related) > 0 || !c.GetFormer() && hasChangedName(tx, named)) {
+	if tx.FeatureLevel() >= registry.LevelConfirmedErasure && (len(related) > 0 || (!c.GetFormer() && hasChangedName(tx, named))) {
 		return nil, core.Refuse(registry.CodeParameterPolicy, "id", c.GetId(),
 			"the contact has copies or has had other names, so the order must list what goes: order it again with the program of this release")
 	}
@@ -120,7 +120,7 @@ func (p *PlannedErasure) limitRelated(tx *store.ReadTx, person *registry.KnownPe
 	tenures := tenuresOf(versions)
 	grounds := recognise(person, tenures)
 	for i, t := range tenures {
-		if t[0].IsOwn && (p.IsKept || p.Stays && i == 0) {
+		if t[0].IsOwn && (p.IsKept || (p.Stays && i == 0)) {
 			p.spared = append(p.spared, store.SparedVersion{ROID: p.ROID, Place: t[0].Place})
 		}
 	}

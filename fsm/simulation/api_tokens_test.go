@@ -37,7 +37,7 @@ func (g *dice) apiTokenRevoke() proto.Message {
 // person or the revocation of that person's certificate.
 func (b *books) tokens(e *event) {
 	if c := e.executed.GetApiTokenCreate(); c != nil {
-		isAllowed := c.GetRegistrar() == "" && c.GetName() == e.staff || e.staff != "" && e.was.hasRole(e.staff, registry.KeeperRole, "")
+		isAllowed := (c.GetRegistrar() == "" && c.GetName() == e.staff) || (e.staff != "" && e.was.hasRole(e.staff, registry.KeeperRole, ""))
 		if sender := e.was.person(e.by, e.executed.GetActor().GetPerson()); e.by != "" {
 			isAllowed = sender != nil && c.GetRegistrar() == string(e.by) && (sender.Name == c.GetName() || sender.Has(registry.ManagerRole))
 		}

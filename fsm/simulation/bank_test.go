@@ -93,7 +93,7 @@ func (w *world) checkBankPayments(tx *store.ReadTx) {
 		// A payment that waits a second time has lost its payer.
 		_, wasBooked := tx.BookedReference(p.Reference)
 		needsPayer := p.State == store.BankWaiting && !p.IsByHand
-		if p.Payer != "" && !needsPayer || p.Payer == "" && needsPayer && !wasBooked {
+		if (p.Payer != "" && !needsPayer) || (p.Payer == "" && needsPayer && !wasBooked) {
 			w.books.fail(bankPayments, "", "the payer of %+v is kept wrongly", *p)
 		}
 		if strings.HasPrefix(p.Reference, "customer-") { // these share their amounts, and each has a reference of its own

@@ -172,10 +172,10 @@ func (w *world) checkClosedMonths(tx *store.ReadTx) {
 			booked := registry.Sum(invoiced[at], bookedWithoutInvoice(tx, at), a.RecoveredAmount.Minor())
 			// An account that gets no documents gets none to correct a recovered invoice either.
 			getsNone := func() bool {
-				return closed.Invoices == 0 && slices.Contains(w.books.withoutInvoices, closed.Month) || wasHouseBy(tx, k.id, closed.ClosedAt)
+				return (closed.Invoices == 0 && slices.Contains(w.books.withoutInvoices, closed.Month)) || wasHouseBy(tx, k.id, closed.ClosedAt)
 			}
 			isLeft := allowed("credited charge of a lost invoice", registry.IsMore(booked, charged[at]) && !registry.IsMore(booked, registry.Sum(charged[at], creditedOfLost[at])))
-			require(booked == charged[at] || isLeft || a.Invoice == a.Recovered && getsNone(), "%v was charged %d and invoiced %d", at, charged[at], booked)
+			require(booked == charged[at] || isLeft || (a.Invoice == a.Recovered && getsNone()), "%v was charged %d and invoiced %d", at, charged[at], booked)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 // locks sees that neither a registrar nor an import changes a locked name, directly or through a
 // host or contact. Renewal goes on.
 func (b *books) locks(e *event, t *touch) {
-	if t.old == nil || e.by == "" && !e.isImport() {
+	if t.old == nil || (e.by == "" && !e.isImport()) {
 		return
 	}
 	forbidden := t.effects &^ when(allowed("renewal of a locked name", true), term)
@@ -77,7 +77,7 @@ func (b *books) review(e *event, t *touch) {
 		slices.Sort(voices)
 		b.require(e, len(slices.Compact(voices)) >= int(max(1, rules.People)), review, "too few of those who agreed about %s have the role: %v", d.Name, voices)
 	}
-	if e.by == "" || e.approver != "" || e.was.passesReview(d) && !t.effects.has(holderName) || t.effects.has(sponsor) {
+	if e.by == "" || e.approver != "" || (e.was.passesReview(d) && !t.effects.has(holderName)) || t.effects.has(sponsor) {
 		return
 	}
 	needed := when(rules.Needs(registry.NeedCreate) && d.Pending == nil, begins) |

@@ -37,10 +37,10 @@ func checkedValue(c *registry.Contact, field registry.CheckedField) string {
 
 // findings follows what staff found wrong, and sees who verifies it.
 func (b *books) findings(e *event) {
-	mayEraseAny := e.does == "erasure_repeat" || e.verb == "tick" && e.tx.Retention().History.IsSet()
+	mayEraseAny := e.does == "erasure_repeat" || (e.verb == "tick" && e.tx.Retention().History.IsSet())
 	for _, known := range b.contacts {
-		mayErase := mayEraseAny || e.does == "contact_erase" && e.isDone() && (len(known.persons) == 0 ||
-			slices.ContainsFunc(known.persons, func(p person) bool { return slices.ContainsFunc(b.lastErased.persons, b.mayBe(p)) }))
+		mayErase := mayEraseAny || (e.does == "contact_erase" && e.isDone() && (len(known.persons) == 0 ||
+			slices.ContainsFunc(known.persons, func(p person) bool { return slices.ContainsFunc(b.lastErased.persons, b.mayBe(p)) })))
 		if allowed("erasure ends a finding", mayErase) {
 			known.endFindings(func(finding) bool { return true })
 		}
@@ -98,14 +98,14 @@ func lacksCheck(d *registry.Domain, c *registry.Contact, field registry.CheckedF
 // whyDeadline sees that a new deadline has a cause, and leaves the time that the policy gives.
 func (b *books) whyDeadline(e *event, t *touch) {
 	d, p := t.next, e.is.policyOf(t.next.Name)
-	isChosen := t.old == nil || d.Registrant != t.old.Registrant &&
-		(e.does == "domain_update" || e.does == "domain_server_set" || e.executed.GetDomainServerTransfer().GetRegistrant() != "")
+	isChosen := t.old == nil || (d.Registrant != t.old.Registrant &&
+		(e.does == "domain_update" || e.does == "domain_server_set" || e.executed.GetDomainServerTransfer().GetRegistrant() != ""))
 	var former *registry.Contact
 	if t.old != nil {
 		former = e.was.contact(t.old.Registrant)
 	}
 	// A contact that the registry has put in the place of another brings no request of its own.
-	isAsked := hasOpenRequest(former) || (isChosen || d.Registrant == t.old.Registrant) && hasOpenRequest(e.is.contact(d.Registrant))
+	isAsked := hasOpenRequest(former) || ((isChosen || d.Registrant == t.old.Registrant) && hasOpenRequest(e.is.contact(d.Registrant)))
 	isChanged := former != nil && b.contact(former.ROID).isChanged
 	b.require(e, e.isImport() || allowed("deadline after a request", isAsked) ||
 		allowed("deadline by policy", p.VerifyOnCreate && (isChosen || isChanged)),

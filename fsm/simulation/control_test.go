@@ -177,8 +177,8 @@ func (b *books) followCodes(e *event) {
 		switch actor := e.executed.GetActor(); {
 		case t.next == nil || len(t.next.AuthInfo.Hash) == 0:
 			delete(b.controls.codes, t.domain().ROID)
-		case t.old == nil || t.effects.has(code) || e.isDone() && e.executed.GetDomainUpdate().GetName() == string(t.next.Name) &&
-			bytes.Equal(e.executed.GetDomainUpdate().GetAuthInfo().GetHash(), t.next.AuthInfo.Hash) && t.next.Pending == nil:
+		case t.old == nil || t.effects.has(code) || (e.isDone() && e.executed.GetDomainUpdate().GetName() == string(t.next.Name) &&
+			bytes.Equal(e.executed.GetDomainUpdate().GetAuthInfo().GetHash(), t.next.AuthInfo.Hash) && t.next.Pending == nil):
 			known := &knownCode{maker: actor.GetStaff()}
 			if actor.GetPerson() != "" {
 				known.registrar, known.maker = t.next.Sponsor, actor.GetPerson()
@@ -216,5 +216,5 @@ func isHouseHolderChanged(e *event, d *registry.Domain) bool {
 // hasLeft reports whether the event takes the access of the code's maker away.
 func hasLeft(e *event, known *knownCode) bool {
 	removed, revoked := e.executed.GetPersonRemove(), e.executed.GetOperatorRevoke()
-	return removed.GetName() == known.maker && removed.GetRegistrar() == string(known.registrar) || revoked.GetName() == known.maker && known.registrar == ""
+	return (removed.GetName() == known.maker && removed.GetRegistrar() == string(known.registrar)) || (revoked.GetName() == known.maker && known.registrar == "")
 }

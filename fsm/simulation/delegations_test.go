@@ -132,12 +132,12 @@ func (b *books) ruledByRedirect(e *event, d *registry.Domain, name registry.Doma
 	if isChosen && before.wasRuled && now != "" && now != before.above {
 		b.require(e, false, redirects, "the redirected name %s came into the power of whoever registered the name above %s", d.Name, name)
 	}
-	return power{key, now, before.wasRuled || now != "" || !isChosen && e.is.tldOf(name) != nil}
+	return power{key, now, before.wasRuled || now != "" || (!isChosen && e.is.tldOf(name) != nil)}
 }
 
 // wentDark sees why resolvers find a domain no more.
 func (b *books) wentDark(e *event, old, d *registry.Domain) {
-	if e.by == old.Sponsor || e.sender() != "" && old != d {
+	if e.by == old.Sponsor || (e.sender() != "" && old != d) {
 		return // its sponsor's own doing, or a decision about it
 	}
 	hasNoGlue := !slices.ContainsFunc(old.NameServers, func(server registry.DomainName) bool {
@@ -152,7 +152,7 @@ func (b *books) wentDark(e *event, old, d *registry.Domain) {
 		allowed("name follows its zone", e.verb == "servers_follow" && old != d) ||
 		allowed("redirected name", old.Redirect != nil) ||
 		allowed("unverified name", d.Verification.Holds() && !old.Verification.Holds()) ||
-		allowed("host without glue", e.does == "tld_put" || hasNoGlue && len(old.NameServers) > 0) ||
+		allowed("host without glue", e.does == "tld_put" || (hasNoGlue && len(old.NameServers) > 0)) ||
 		allowed("attribute without glue", len(old.HostAttributes) > 0) ||
 		allowed("hosts go with their domain", e.verb == "tick" && isReleased)
 	b.require(e, isExplained, darkness, "%s of %s went dark with the name servers %v, before %v",

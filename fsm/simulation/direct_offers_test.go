@@ -59,7 +59,7 @@ func (b *books) newRequests(e *event) {
 	}
 	e.tx.EachPaymentRequest(store.OpenRequests, func(p *registry.PaymentRequest) bool {
 		isOfStaff, isKnown := b.requests[p.Reference]
-		b.requests[p.Reference] = isOfStaff || e.does == "billing_request" && e.result.GetPaymentRequest() == p.Reference
+		b.requests[p.Reference] = isOfStaff || (e.does == "billing_request" && e.result.GetPaymentRequest() == p.Reference)
 		for _, item := range p.Items {
 			if !isKnown && item.ROID == "" && p.Application == "" {
 				sale := purchase{"create", item.Name, p.Registrar, item.Years, e.is.listed(item.Name) != nil, e.is.now, registry.Times(e.is.priceOfNew(item.Name).create, int64(item.Years))}
@@ -91,13 +91,13 @@ func (b *books) newOffer(e *event, d *registry.Domain, o retailOffer) {
 	isRepeated := slices.ContainsFunc(r.offers, func(old retailOffer) bool {
 		return old.customer == o.customer && old.ExpiresAt.Equal(o.ExpiresAt) && old.Years == o.Years && old.GrossMinor == o.GrossMinor
 	})
-	isRight := o.GrossMinor == registry.Sum(fee, renewal) || e.verb == "tick" && e.tx.FeatureLevel() < registry.LevelCustomers && (isRepeated || r.hasLapsed && o.GrossMinor == renewal)
+	isRight := o.GrossMinor == registry.Sum(fee, renewal) || (e.verb == "tick" && e.tx.FeatureLevel() < registry.LevelCustomers && (isRepeated || (r.hasLapsed && o.GrossMinor == renewal)))
 	isKept := slices.ContainsFunc(r.offers, func(old retailOffer) bool { // the name has moved among her contacts
 		p, found := e.tx.PaymentRequest(old.reference)
 		return found && old.customer != o.customer && p.CustomerNumber == e.tx.CustomerOf(d.Registrant) &&
 			old.ExpiresAt.Equal(o.ExpiresAt) && old.Years == o.Years && old.GrossMinor == o.GrossMinor
 	})
-	isRight = isRight || isKept && e.tx.FeatureLevel() >= registry.LevelRequestOfRegistrant
+	isRight = isRight || (isKept && e.tx.FeatureLevel() >= registry.LevelRequestOfRegistrant)
 	b.require(e, isRight, prices, "a customer is asked %d to %s %s, which costs %d", o.GrossMinor, o.Operation, d.Name, registry.Sum(fee, renewal))
 	b.require(e, !e.keepsNames() || d.ExpiresAt.AddDate(int(o.Years), 0, 1).After(o.at), paidNames,
 		"a customer is asked to pay for years of %s that are all over", d.Name)

@@ -305,7 +305,7 @@ func TestDirectCustomers(t *testing.T) {
 	r := newRun(flagOf[uint64]("seed"), registry.MaxFeatureLevel)
 	r.sales = map[store.LedgerKind]int{}
 	isEnough := func() bool {
-		return r.ended.total() >= max(1, flagOf[int]("commands")/2) || testing.Short() && r.sales[store.LedgerCreate]+r.sales[store.LedgerReserve] > 0
+		return r.ended.total() >= max(1, flagOf[int]("commands")/2) || (testing.Short() && r.sales[store.LedgerCreate]+r.sales[store.LedgerReserve] > 0)
 	}
 	for number := flagOf[uint64]("world"); !isEnough(); number++ {
 		played, breaches := r.world(number, sized(stepsOfWorld, 2*checkEvery), nil)
@@ -314,7 +314,7 @@ func TestDirectCustomers(t *testing.T) {
 		}
 	}
 	lacksLaterSale := r.sales[store.LedgerRenew] == 0 || r.sales[store.LedgerRestore] == 0
-	if t.Log(r.sales); r.sales[store.LedgerCreate]+r.sales[store.LedgerReserve] == 0 || lacksLaterSale && !testing.Short() {
+	if t.Log(r.sales); r.sales[store.LedgerCreate]+r.sales[store.LedgerReserve] == 0 || (lacksLaterSale && !testing.Short()) {
 		t.Error("no registration, no renewal or no restore was paid for")
 	}
 }

@@ -78,7 +78,7 @@ func (r *release) fee(table []registry.DropFee) int64 {
 // and of its free variants, unless it was won.
 func (b *books) dropFee(e *event, name registry.DomainName) (most int64) {
 	d, own := e.is.domain(name), b.dropped.released[name]
-	if d == nil && e.does != "portal_request" || e.does == "launch_application_create" || own != nil && own.age < 0 {
+	if (d == nil && e.does != "portal_request") || e.does == "launch_application_create" || (own != nil && own.age < 0) {
 		return 0
 	}
 	for other, r := range b.dropped.released {
@@ -105,7 +105,7 @@ func (b *books) drops(e *event) {
 		if !e.was.isTimeStopped(name.Parent()) {
 			r.age += e.is.now.Sub(e.was.now)
 		}
-		if tld := e.was.tldOf(name); tld == nil || len(tld.Policy.DropFees) == 0 && r.age >= 0 {
+		if tld := e.was.tldOf(name); tld == nil || (len(tld.Policy.DropFees) == 0 && r.age >= 0) {
 			r.mayBeForgotten = true
 		}
 	}
@@ -176,7 +176,7 @@ func (b *books) released(e *event, d *registry.Domain) {
 		return
 	}
 	at, p := b.dropped.announced[d.ROID], e.is.policyOf(d.Name)
-	b.require(e, !at.IsZero() && e.is.now.Equal(at) || !at.IsZero() && !at.After(e.was.now), drops, "%s was announced for %v and purged at %v", d.Name, at, e.is.now)
+	b.require(e, (!at.IsZero() && e.is.now.Equal(at)) || (!at.IsZero() && !at.After(e.was.now)), drops, "%s was announced for %v and purged at %v", d.Name, at, e.is.now)
 	if p.AuctionDays == 0 && len(p.DropFees) == 0 {
 		return
 	}

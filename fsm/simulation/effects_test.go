@@ -146,8 +146,8 @@ func (e *event) findEffects() {
 func (e *event) hasCopies(old, next *registry.Domain) bool {
 	isSame := func(a, b registry.ContactID) bool {
 		original, copied := e.was.contact(a), e.is.contact(b)
-		return a == b || original != nil && copied != nil && copied.Sponsor == next.Sponsor &&
-			copied.Email == original.Email && reflect.DeepEqual(copied.Postal, original.Postal)
+		return a == b || (original != nil && copied != nil && copied.Sponsor == next.Sponsor &&
+			copied.Email == original.Email && reflect.DeepEqual(copied.Postal, original.Postal))
 	}
 	return (old.Registrant != next.Registrant || !slices.Equal(old.Contacts, next.Contacts)) && isSame(old.Registrant, next.Registrant) &&
 		slices.EqualFunc(old.Contacts, next.Contacts, func(a, b registry.DomainContact) bool { return a.Role == b.Role && isSame(a.ID, b.ID) })

@@ -145,9 +145,9 @@ func (b *books) eligibility(e *event) {
 			b.labelRules(e, d)
 		}
 		isSameSponsor := old != nil && old.Sponsor == d.Sponsor
-		isNewHolder := old == nil || isSameSponsor && !strings.EqualFold(string(old.Registrant), string(d.Registrant)) && e.verb != "tick" && !strings.HasPrefix(e.does, "contact_")
+		isNewHolder := old == nil || (isSameSponsor && !strings.EqualFold(string(old.Registrant), string(d.Registrant)) && e.verb != "tick" && !strings.HasPrefix(e.does, "contact_"))
 		isExempt := allowed("transfer of an ineligible name", e.tx.FeatureLevel() >= registry.LevelOlderNamesTransfer)
-		mustMeetAll := isNewHolder || isAskedFor(d) && !isAskedFor(old) && !isExempt
+		mustMeetAll := isNewHolder || (isAskedFor(d) && !isAskedFor(old) && !isExempt)
 		for _, rule := range e.is.unmet(d) {
 			wasUnmet := old != nil && slices.Contains(e.was.unmet(old), rule)
 			isTolerated := allowed("older name stays ineligible", wasUnmet && (!mustMeetAll || rule == "DNSSEC")) ||
@@ -156,7 +156,7 @@ func (b *books) eligibility(e *event) {
 			b.require(e, isTolerated, eligible, "%s does not meet the rule on its %s", d.Name, rule)
 		}
 		limit := e.is.policyOf(d.Name).MaxDomainsPerRegistrant
-		if limit == 0 || d.Registrant == "" || old != nil && e.was.holderOf(old) == e.is.holderOf(d) || !isNewHolder && e.does != "contact_update" {
+		if limit == 0 || d.Registrant == "" || (old != nil && e.was.holderOf(old) == e.is.holderOf(d)) || (!isNewHolder && e.does != "contact_update") {
 			continue
 		}
 		before := e.was.contact(d.Registrant)
@@ -167,7 +167,7 @@ func (b *books) eligibility(e *event) {
 			continue
 		}
 		names := e.is.namesBeside(d)
-		b.require(e, names <= limit || !isNewHolder && names <= e.was.namesBeside(old), eligible, "the registrant of %s has %d names", d.Name, names)
+		b.require(e, names <= limit || (!isNewHolder && names <= e.was.namesBeside(old)), eligible, "the registrant of %s has %d names", d.Name, names)
 	}
 }
 

@@ -63,7 +63,7 @@ func changesOf[T any](was, is table[T], roid func(*T) registry.ROID) (changes []
 		}
 	}
 	for i, next := range is.rows {
-		if i < len(was.rows) && was.rows[i] == next || slices.Contains(was.rows, next) {
+		if (i < len(was.rows) && was.rows[i] == next) || slices.Contains(was.rows, next) {
 			continue
 		}
 		if at := slices.IndexFunc(changes, func(c change[T]) bool { return c.old != nil && roid(c.old) == roid(next) }); at >= 0 {

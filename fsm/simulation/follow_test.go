@@ -41,7 +41,7 @@ func followGenerators() []generator {
 func (g *dice) dsFollow() proto.Message {
 	d := find(g, g.domains.rows, func(d *registry.Domain) bool {
 		a := g.tldOf(d.Name).Policy.Automation
-		return d.IsTestable() && (a.FirstDS || a.DS && d.IsSigned()) || g.oneIn(20)
+		return (d.IsTestable() && (a.FirstDS || (a.DS && d.IsSigned()))) || g.oneIn(20)
 	})
 	if d == nil {
 		return nil
@@ -67,7 +67,7 @@ func (g *dice) dsFollow() proto.Message {
 
 func (g *dice) serversFollow() proto.Message {
 	d := find(g, g.domains.rows, func(d *registry.Domain) bool {
-		return d.IsTestable() && d.IsSigned() && g.tldOf(d.Name).Policy.Automation.CSYNC || g.oneIn(20)
+		return (d.IsTestable() && d.IsSigned() && g.tldOf(d.Name).Policy.Automation.CSYNC) || g.oneIn(20)
 	})
 	if d == nil {
 		return nil
@@ -95,7 +95,7 @@ func (b *books) followed(e *event) {
 		}
 		a, sponsor := e.is.tldOf(d.Name).Policy.Automation, e.is.registrars.get(string(d.Sponsor))
 		isRemovedByHand := old.IsSigned() && !d.IsSigned() && !e.isAutomatic() && a.DS
-		b.require(e, d.AutomationSuspended == (isRemovedByHand || old.AutomationSuspended && !d.IsSigned()), automation, "automation of %s is suspended: %v", d.Name, d.AutomationSuspended)
+		b.require(e, d.AutomationSuspended == (isRemovedByHand || (old.AutomationSuspended && !d.IsSigned())), automation, "automation of %s is suspended: %v", d.Name, d.AutomationSuspended)
 		if !e.isAutomatic() {
 			continue
 		}

@@ -88,7 +88,7 @@ func (g *dice) freeName(inLaunch bool) registry.DomainName {
 			continue
 		}
 		isOffered := len(tld.Policy.IDNTables) > 0 || !strings.HasPrefix(string(name), "xn--")
-		if isOffered && g.domain(name) == nil && !g.isKept(name) && g.mayHold(g.by, tld.Name) && g.isInLaunch(tld) == inLaunch || g.oneIn(100) {
+		if (isOffered && g.domain(name) == nil && !g.isKept(name) && g.mayHold(g.by, tld.Name) && g.isInLaunch(tld) == inLaunch) || g.oneIn(100) {
 			return name
 		}
 	}
@@ -270,7 +270,7 @@ func withPrefix(all registry.Statuses, prefix string) (out []registry.Status) {
 
 func (g *dice) domainRenew() proto.Message {
 	d := g.own(func(d *registry.Domain) bool {
-		return isLiving(d) || d.Phase == registry.PhaseRedemption && g.policyOf(d.Name).RenewalRestores
+		return isLiving(d) || (d.Phase == registry.PhaseRedemption && g.policyOf(d.Name).RenewalRestores)
 	})
 	return about(d, func(name string) proto.Message {
 		years := g.policyOf(d.Name).MinPeriodYears + uint32(g.IntN(4)/3)
@@ -307,7 +307,7 @@ func (g *dice) transferRequest() proto.Message {
 		return c != nil && c.AuthInfo.IsSet(g.now)
 	}
 	d := find(g, g.domains.rows, func(d *registry.Domain) bool {
-		return d.Sponsor != g.by && (isLiving(d) && !isAskedFor(d) && (d.AuthInfo.IsSet(g.now) || codeOfContact(d)) || g.oneIn(200))
+		return d.Sponsor != g.by && ((isLiving(d) && !isAskedFor(d) && (d.AuthInfo.IsSet(g.now) || codeOfContact(d))) || g.oneIn(200))
 	})
 	return about(d, func(name string) proto.Message {
 		c := &fsmpb.DomainTransferRequest{Name: name, AuthProof: g.proof(d.AuthInfo), PeriodYears: pick[uint32](g, 0, 0, 1, 2)}

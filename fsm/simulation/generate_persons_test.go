@@ -177,7 +177,7 @@ func (g *dice) personUpdate() proto.Message {
 	old, isWrong := g.ownContact(false), g.oneIn(2)
 	if c := find(g, g.contacts.rows, func(c *registry.Contact) bool {
 		known := g.w.books.contact(c.ROID)
-		return isWrong && slices.ContainsFunc(known.findings, func(f finding) bool { return !f.isOver }) || !isWrong && g.w.books.isShared(known)
+		return (isWrong && slices.ContainsFunc(known.findings, func(f finding) bool { return !f.isOver })) || (!isWrong && g.w.books.isShared(known))
 	}); c != nil && !g.oneIn(4) {
 		old, g.by = c, c.Sponsor
 	}
@@ -189,7 +189,7 @@ func (g *dice) personUpdate() proto.Message {
 		return &one
 	}
 	switch {
-	case p == "" || !isWrong && g.oneIn(2):
+	case p == "" || (!isWrong && g.oneIn(2)):
 		if c = writeInto(old.ID, g.newPerson()); !old.Identity.IsZero() {
 			c.Identity = &fsmpb.IdentityNumber{Type: "tax", Country: "CH", Number: g.unique("N")}
 		}

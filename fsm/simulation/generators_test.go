@@ -271,7 +271,7 @@ func (g *dice) nextCommand() *fsmpb.Command {
 		if row.from.kind == fsmpb.ActorKind_ACTOR_KIND_OPERATOR {
 			c.Reason, c.Urgent = g.reasonFor(c), g.oneIn(4)
 		}
-		if g.level == registry.MaxFeatureLevel || g.levels.Required(c) <= g.level && (g.level >= registry.LevelOfflineActor || c.GetActor().GetKind() != byOffline().kind) {
+		if g.level == registry.MaxFeatureLevel || (g.levels.Required(c) <= g.level && (g.level >= registry.LevelOfflineActor || c.GetActor().GetKind() != byOffline().kind)) {
 			return c
 		}
 	}

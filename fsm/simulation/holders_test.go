@@ -45,8 +45,8 @@ func (b *books) holders(e *event, t *touch) {
 		b.left(e, old, d)
 	}
 	if t.effects.has(returns) {
-		isRestored := e.does == "domain_restore_report" && e.by == old.Sponsor || e.does == "domain_server_restore"
-		if e.does == "domain_renew" && e.by == old.Sponsor || e.does == "domain_server_renew" {
+		isRestored := (e.does == "domain_restore_report" && e.by == old.Sponsor) || e.does == "domain_server_restore"
+		if (e.does == "domain_renew" && e.by == old.Sponsor) || e.does == "domain_server_renew" {
 			isRestored = old.Phase == registry.PhaseRedemption && r.isSavedByRenewal(e.was.policyOf(d.Name).RenewalRestores)
 		}
 		if sold := e.saleOf(d.Name); sold != nil {
@@ -108,7 +108,7 @@ func (b *books) begun(e *event, d *registry.Domain) {
 // isFreeFromNow reports whether a deleted name's last period ends at this instant, from which a
 // create need not wait for a tick.
 func (e *event) isFreeFromNow(d *registry.Domain) bool {
-	isLast := d.Phase == registry.PhasePendingDelete || d.Phase == registry.PhaseRedemption && e.is.policyOf(d.Name).PendingDeleteDays == 0
+	isLast := d.Phase == registry.PhasePendingDelete || (d.Phase == registry.PhaseRedemption && e.is.policyOf(d.Name).PendingDeleteDays == 0)
 	return isLast && d.PhaseEndsAt.Equal(e.is.now)
 }
 
@@ -158,13 +158,13 @@ func (e *event) givesRolesToNewHolder(d *registry.Domain) bool {
 	}
 	update := e.executed.GetContactUpdate()
 	isRewritten := registry.ContactID(update.GetId()).Key() == d.Registrant.Key() && !update.GetIsCorrection()
-	return len(d.Contacts) > 0 && (isRewritten && e.by == d.Sponsor || e.verb == "tick")
+	return len(d.Contacts) > 0 && ((isRewritten && e.by == d.Sponsor) || e.verb == "tick")
 }
 
 // isThinned reports whether the name has lost its contacts, but for a registrant who has a deadline
 // for verification to meet.
 func isThinned(old, d *registry.Domain) bool {
-	return len(d.Contacts) == 0 && (d.Registrant == "" || d.Registrant == old.Registrant && d.Verification != nil)
+	return len(d.Contacts) == 0 && (d.Registrant == "" || (d.Registrant == old.Registrant && d.Verification != nil))
 }
 
 func isProven(stored registry.AuthInfo, proof *fsmpb.AuthProof, now time.Time) bool {
@@ -190,9 +190,9 @@ func (b *books) askedFor(e *event, old, d *registry.Domain) {
 // transferFailed sees who ended a transfer that left the name where it is.
 func (b *books) transferFailed(e *event, old, d *registry.Domain) {
 	requester := old.Transfer.Requester
-	byParty := e.does == "domain_transfer_reject" && e.by == old.Sponsor || e.does == "domain_transfer_cancel" && e.by == requester
-	byStaff := e.sender() != "" || len(b.moves) > 0 && e.by == old.Sponsor
-	byTime := e.verb == "tick" && (!e.is.mayHold(requester, d.TLD) || old.Pending != nil || e.is.isLocked(d) || len(b.moves) > 0) || isDeletedUnverified(e, old)
+	byParty := (e.does == "domain_transfer_reject" && e.by == old.Sponsor) || (e.does == "domain_transfer_cancel" && e.by == requester)
+	byStaff := e.sender() != "" || (len(b.moves) > 0 && e.by == old.Sponsor)
+	byTime := (e.verb == "tick" && (!e.is.mayHold(requester, d.TLD) || old.Pending != nil || e.is.isLocked(d) || len(b.moves) > 0)) || isDeletedUnverified(e, old)
 	twin := e.is.twin(d)
 	isTwinLocked := twin != nil && (twin.Statuses.Has(registry.StatusServerTransferProhibited) || twin.Statuses.Has(registry.StatusClientTransferProhibited))
 	byVariant := allowed("locked variant cancels a transfer", e.verb == "tick" && isTwinLocked)
@@ -214,7 +214,7 @@ func (b *books) handedOver(e *event, old, d *registry.Domain) {
 	b.require(e, len(d.AuthInfo.Hash) == 0, codes, "%s went to %s and kept its code", d.Name, d.Sponsor)
 	if !b.isRequested(e, old, d) {
 		isGiven := e.executed.GetDomainServerTransfer().GetTo() == string(d.Sponsor) || b.goesAlong(e, old, d)
-		b.require(e, isGiven || e.verb == "tick" && b.isMoved(old.Sponsor, d.Sponsor, d.TLD), holders, "%s went from %s to %s, which had not asked for it", d.Name, old.Sponsor, d.Sponsor)
+		b.require(e, isGiven || (e.verb == "tick" && b.isMoved(old.Sponsor, d.Sponsor, d.TLD)), holders, "%s went from %s to %s, which had not asked for it", d.Name, old.Sponsor, d.Sponsor)
 		isBack := allowed("name goes back to a disabled registrar", e.givesBack(d))
 		b.require(e, !isGiven || isBack || e.is.mayHold(d.Sponsor, d.TLD), rights, "%s went to %s, which may not register there", d.Name, d.Sponsor)
 		return
@@ -251,7 +251,7 @@ func (b *books) left(e *event, old, d *registry.Domain) {
 		return
 	}
 	p := e.was.policyOf(d.Name)
-	b.require(e, e.verb == "tick" && (!old.ExpiryGraceEndsAt.IsZero() || !p.AutoRenew && p.ExpiryGraceDays == 0), holders, "%s of %s was deleted", old.Name, old.Sponsor)
+	b.require(e, e.verb == "tick" && (!old.ExpiryGraceEndsAt.IsZero() || (!p.AutoRenew && p.ExpiryGraceDays == 0)), holders, "%s of %s was deleted", old.Name, old.Sponsor)
 	b.require(e, !old.ExpiresAt.After(e.is.now), terms, "%s is paid until %s and was deleted", old.Name, old.ExpiresAt.Format(time.DateOnly))
 }
 
@@ -263,7 +263,7 @@ func (b *books) owners(e *event) {
 		case old == nil:
 		case next == nil:
 			isLeftCopy := allowed("unused copy is deleted", old.IsCopy && !e.tx.ContactIsLinked(old.ID))
-			b.require(e, e.does == "contact_delete" && e.by == old.Sponsor || isLeftCopy || e.retires(old), holders, "the contact %s is gone", old.ID)
+			b.require(e, (e.does == "contact_delete" && e.by == old.Sponsor) || isLeftCopy || e.retires(old), holders, "the contact %s is gone", old.ID)
 		case e.does == "erasure_repeat":
 			b.require(e, string(old.ROID) == e.executed.GetErasureRepeat().GetErasure().GetRoid(), erasures, "the contact %s was erased in place of another", old.ID)
 		case e.does == "object_import":
@@ -281,7 +281,7 @@ func (b *books) owners(e *event) {
 	for _, c := range e.hosts {
 		if old := c.old; old != nil && (e.does == "host_update" || e.does == "host_delete") {
 			above := e.was.above(old.Name) // whose sponsor has the host, even before a tick has handed it over
-			b.require(e, e.by == old.Sponsor || above != nil && e.by == above.Sponsor, holders, "%s changed the host %s of %s", e.by, old.Name, old.Sponsor)
+			b.require(e, e.by == old.Sponsor || (above != nil && e.by == above.Sponsor), holders, "%s changed the host %s of %s", e.by, old.Name, old.Sponsor)
 		}
 	}
 }
@@ -292,7 +292,7 @@ func (b *books) contactHandedOver(e *event, old, next *registry.Contact) {
 		return
 	}
 	isAsked := old.Transfer.IsPending() && (old.Transfer.Requester == next.Sponsor || b.isMoved(old.Transfer.Requester, next.Sponsor, ""))
-	isApproved := e.does == "contact_transfer_approve" && e.by == old.Sponsor || e.verb == "tick" && isAsked && !old.Transfer.ActAt.After(e.is.now)
+	isApproved := (e.does == "contact_transfer_approve" && e.by == old.Sponsor) || (e.verb == "tick" && isAsked && !old.Transfer.ActAt.After(e.is.now))
 	b.require(e, isAsked && isApproved, holders, "the contact %s went to %s", old.ID, next.Sponsor)
 	b.require(e, e.is.registrar(next.Sponsor).State == registry.RegistrarActive, rights, "the contact %s went to %s, which is not active", old.ID, next.Sponsor)
 	for _, t := range e.touched {

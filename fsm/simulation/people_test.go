@@ -83,7 +83,7 @@ func (b *books) rightsOfRegistrar(e *event, from sender) {
 	state := e.was.registrar(e.by).State
 	isForSuspended := slices.Contains([]string{"poll_ack", "auth_info_failure", "login_end", "passkey_add", "api_token_revoke", "person_remove", "webhook_remove", "webhook_test"}, e.does)
 	isSettingUp := state == registry.RegistrarTesting && from.kind != fsmpb.ActorKind_ACTOR_KIND_REGISTRAR && e.does != "domain_unlock"
-	b.require(e, state == registry.RegistrarActive || state == registry.RegistrarSuspended && isForSuspended || isSettingUp, rights, "%s is %v", e.by, state)
+	b.require(e, state == registry.RegistrarActive || (state == registry.RegistrarSuspended && isForSuspended) || isSettingUp, rights, "%s is %v", e.by, state)
 	name := e.executed.GetActor().GetPerson()
 	person := e.was.person(e.by, name)
 	switch {
@@ -115,7 +115,7 @@ func (b *books) approvals(e *event) {
 		b.require(e, e.sender() != p.Author || e.decided.IsUnsettled(), twoPeople, "%s has settled what %[1]s did at once", p.Author)
 		return
 	}
-	if !decision.GetApprove() || e.decided.State != registry.ProposalApproved && e.decided.State != registry.ProposalRunning {
+	if !decision.GetApprove() || (e.decided.State != registry.ProposalApproved && e.decided.State != registry.ProposalRunning) {
 		return
 	}
 	b.require(e, p.IsOpen(), once, "proposal %d was %v, and is approved again", p.Number, p.State)
@@ -187,7 +187,7 @@ func (b *books) secondPerson(e *event) {
 	isUrgent := e.isUrgent()
 	for _, group := range append(b.groupsOfEffects(e), groupOfCommand(e)) {
 		mayBeUrgent := allowed("urgent command", group == registry.ApproveHold || group == registry.ApproveKeys || group == registry.ApproveNodes)
-		b.require(e, !e.was.rules.Asks(group) || isUrgent && mayBeUrgent, twoPeople, "%s alone did what the rule %v is for", e.staff, group)
+		b.require(e, !e.was.rules.Asks(group) || (isUrgent && mayBeUrgent), twoPeople, "%s alone did what the rule %v is for", e.staff, group)
 	}
 }
 
@@ -212,9 +212,9 @@ func (b *books) groupsOfEffects(e *event) (groups []registry.ApprovalGroup) {
 		if t.next == nil {
 			continue
 		}
-		add(losesServerStatus(t.old.Shown().Statuses, t.next.Shown().Statuses) || e.was.isLocked(t.old) && !e.is.isLocked(t.next), registry.ApproveUnlock)
+		add(losesServerStatus(t.old.Shown().Statuses, t.next.Shown().Statuses) || (e.was.isLocked(t.old) && !e.is.isLocked(t.next)), registry.ApproveUnlock)
 		add(e.was.hasRegistryLock(t.old) && !e.is.hasRegistryLock(t.next), registry.ApproveUnlock)
-		add(t.old.IsDelegated() && !t.next.IsDelegated() || isRedirected, registry.ApproveHold)
+		add((t.old.IsDelegated() && !t.next.IsDelegated()) || isRedirected, registry.ApproveHold)
 	}
 	for _, c := range e.hosts {
 		add(c.old != nil && c.next != nil && losesServerStatus(c.old.Statuses, c.next.Statuses), registry.ApproveUnlock)
@@ -274,10 +274,10 @@ func (b *books) unlockedByRegistrar(e *event) {
 
 // isApproved reports whether a second person has agreed to the command, or to the plan whose step it is.
 func (e *event) isApproved() bool {
-	return e.approver != "" || e.ofPlan != nil && e.ofPlan.State == registry.ProposalApproved
+	return e.approver != "" || (e.ofPlan != nil && e.ofPlan.State == registry.ProposalApproved)
 }
 
 func (e *event) isUrgent() bool {
-	return e.ofPlan != nil && e.ofPlan.State == registry.ProposalUrgent ||
+	return (e.ofPlan != nil && e.ofPlan.State == registry.ProposalUrgent) ||
 		slices.ContainsFunc(e.made, func(p *registry.Proposal) bool { return p.State == registry.ProposalUrgent })
 }

@@ -54,7 +54,7 @@ func (b *books) runPeriods(e *event) {
 			if !p.runs || e.was.isTimeStopped(d.TLD) {
 				continue
 			}
-			isPaused := e.was.isCaseLocked(d.Name) || kind >= toRestore && e.was.isLocked(d)
+			isPaused := e.was.isCaseLocked(d.Name) || (kind >= toRestore && e.was.isLocked(d))
 			if !isPaused || kind == toRenew {
 				if p.left > 0 {
 					p.endsAt = e.was.now.Add(p.left)

@@ -89,7 +89,7 @@ func (b *books) followPersons(e *event) {
 		b.persons[p].wasNameless = b.persons[p].wasNameless || c.next.IsNameless()
 		if p == personOf(c.old) {
 			isRenamed := !slices.EqualFunc(c.old.Postal, c.next.Postal, func(a, b registry.PostalInfo) bool { return a.Name == b.Name })
-			b.persons[p].isInDoubt = b.persons[p].isInDoubt || isRenamed && c.old.Email == registry.ErasedEmail
+			b.persons[p].isInDoubt = b.persons[p].isInDoubt || (isRenamed && c.old.Email == registry.ErasedEmail)
 			continue
 		}
 		known := b.contact(c.next.ROID)
@@ -142,7 +142,7 @@ func (b *books) enterErasure(e *event, c *fsmpb.ContactErase) {
 	for i, p := range named.persons {
 		known := b.persons[p]
 		isLast := i == len(named.persons)-1
-		isReached := len(known.contacts) == 1 && (isLast || c.GetFormer()) || isLast && known.entered == 1 && !c.GetFormer()
+		isReached := (len(known.contacts) == 1 && (isLast || c.GetFormer())) || (isLast && known.entered == 1 && !c.GetFormer())
 		hasTwoNumbers := slices.ContainsFunc(known.numbers, func(number string) bool { return number != known.numbers[0] })
 		stays := slices.ContainsFunc(e.is.contacts.rows, func(other *registry.Contact) bool { return personOf(other) == p })
 		if allowed("person is still a contact", stays) ||
@@ -236,8 +236,8 @@ func (w *world) checkErased(found mentions, s *state, when string) {
 // mayBe returns a function that reports whether a person is p, or has had an identity number of p.
 func (b *books) mayBe(p person) func(person) bool {
 	return func(other person) bool {
-		return other == p || b.persons[p] != nil &&
-			slices.ContainsFunc(b.persons[p].numbers, func(number string) bool { return slices.Contains(b.persons[other].numbers, number) })
+		return other == p || (b.persons[p] != nil &&
+			slices.ContainsFunc(b.persons[p].numbers, func(number string) bool { return slices.Contains(b.persons[other].numbers, number) }))
 	}
 }
 

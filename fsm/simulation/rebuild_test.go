@@ -138,7 +138,7 @@ func (w *world) checkRebuilt(byFollowing bool) {
 	defer s.close()
 	defer func() { must(0, os.RemoveAll(dir)) }()
 	w.view(func(old *store.ReadTx) {
-		if old.FeatureLevel() < registry.LevelWholeDeposits || byFollowing && old.FeatureLevel() < registry.LevelFollowing {
+		if old.FeatureLevel() < registry.LevelWholeDeposits || (byFollowing && old.FeatureLevel() < registry.LevelFollowing) {
 			return
 		}
 		s.takePolicies(old)
@@ -331,7 +331,7 @@ func domainQuestions(old *store.ReadTx, d *registry.Domain) []question {
 	all := []question{
 		of("info", func(_ *store.ReadTx, d *registry.Domain) []any {
 			statuses := slices.DeleteFunc(slices.Clone(d.Statuses.Shown()), func(s registry.Status) bool {
-				return isLifted && registry.CaseLocks().Has(s) || isCancelled && s == registry.StatusPendingTransfer
+				return (isLifted && registry.CaseLocks().Has(s)) || (isCancelled && s == registry.StatusPendingTransfer)
 			})
 			table := d.IDN.Table
 			if hasOtherTable {

@@ -129,5 +129,5 @@ func (r *refusal) hasNoRequest() bool {
 // getsFurtherName is false for the commands that the limit of names must not stop.
 func (r *refusal) getsFurtherName() bool {
 	c := r.contact(registry.ContactID(r.command.GetContactUpdate().GetId()))
-	return !allowed("limit of names", r.command.GetDomainTransferRequest() != nil || c != nil && c.Identity.IsZero())
+	return !allowed("limit of names", r.command.GetDomainTransferRequest() != nil || (c != nil && c.Identity.IsZero()))
 }

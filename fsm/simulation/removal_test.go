@@ -34,7 +34,7 @@ func TestRemovalWithNames(t *testing.T) {
 		w.runCheck()
 	}
 	worlds := uint64(sized(flagOf[int]("commands")/4000, 1))
-	for number := uint64(0); number < worlds || removed == 0 && number < mostEmptyWorlds; number++ {
+	for number := uint64(0); number < worlds || (removed == 0 && number < mostEmptyWorlds); number++ {
 		_, breaches := r.world(number, sized(stepsOfWorld/2, checkEvery), nil)
 		for _, b := range breaches {
 			t.Errorf("world %d: %v", number, b)

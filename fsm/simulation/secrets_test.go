@@ -48,7 +48,7 @@ func (b *books) secretsEnd(e *event) {
 	gone := cmp.Or(removed.GetName(), e.executed.GetOperatorRevoke().GetName())
 	isDisabled := update != nil && e.was.registrar(registry.RegistrarID(update.GetId())).State != registry.RegistrarDisabled &&
 		e.is.registrar(registry.RegistrarID(update.GetId())).State == registry.RegistrarDisabled
-	if gone == "" && !isDisabled || e.tx.FeatureLevel() < registry.LevelSecretsEnd {
+	if (gone == "" && !isDisabled) || e.tx.FeatureLevel() < registry.LevelSecretsEnd {
 		return
 	}
 	e.tx.EachLogins(func(l *registry.Logins) {
@@ -56,7 +56,7 @@ func (b *books) secretsEnd(e *event) {
 		if isDisabled && string(l.Registrar) == update.GetId() {
 			b.require(e, i == nil && len(l.APITokens) == 0, rights, "%s of a disabled registrar keeps a secret", l.Name)
 		} else if gone != "" && i != nil && i.CreatedBy == gone {
-			isOther := i.IsByStaff != (removed.GetRegistrar() == "") || !i.IsByStaff && string(l.Registrar) != removed.GetRegistrar()
+			isOther := i.IsByStaff != (removed.GetRegistrar() == "") || (!i.IsByStaff && string(l.Registrar) != removed.GetRegistrar())
 			b.require(e, isOther, rights, "the invitation of %s has outlived %s", l.Name, gone)
 		}
 	})

@@ -195,7 +195,7 @@ func (r *run) checkSuccesses(t *testing.T, commands int) {
 	if total := r.ended.total(); total >= max(commands, usualCommands) && r.fromChanges == 0 {
 		t.Error("no differential deposit was made from changes")
 	}
-	if total := r.ended.total(); total >= commands && (total >= manyCommands && len(never) > 0 || total >= usualCommands && len(never) > bodies().Len()/10) {
+	if total := r.ended.total(); total >= commands && ((total >= manyCommands && len(never) > 0) || (total >= usualCommands && len(never) > bodies().Len()/10)) {
 		t.Errorf("these commands never succeeded: %s", strings.Join(never, ", "))
 	}
 }

@@ -174,7 +174,7 @@ func (s *state) mayHold(id registry.RegistrarID, tld registry.DomainName) bool {
 // isThin reports whether the name has no contacts if it is with that registrar.
 func (s *state) isThin(name registry.DomainName, id registry.RegistrarID) bool {
 	model, r := s.policyOf(name).DataModel, s.registrar(id)
-	return model == registry.DataModelThin || model == registry.DataModelPerRegistrar && r != nil && slices.Contains(r.ThinTLDs, name.Parent())
+	return model == registry.DataModelThin || (model == registry.DataModelPerRegistrar && r != nil && slices.Contains(r.ThinTLDs, name.Parent()))
 }
 
 func (s *state) isFrozen(tld registry.DomainName) bool {
@@ -234,5 +234,5 @@ func (s *state) staffPerson(name string) *registry.Person {
 // hasRole reports whether the operator has the role for the TLD; 0 and "" stand for any.
 func (s *state) hasRole(name string, role registry.PersonRole, tld registry.DomainName) bool {
 	p := s.staffPerson(name)
-	return p == nil || (role == 0 || p.Has(role)) && (tld == "" || len(p.TLDs) == 0 || slices.Contains(p.TLDs, tld))
+	return p == nil || ((role == 0 || p.Has(role)) && (tld == "" || len(p.TLDs) == 0 || slices.Contains(p.TLDs, tld)))
 }

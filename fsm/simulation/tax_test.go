@@ -29,7 +29,7 @@ func (w *world) checkTaxes(tx *store.ReadTx) {
 			sums := sold[k]
 			sums.Add(s)
 			sold[k] = sums
-			if len(i.Sums) > 0 && (isUndoing && named.TaxedSums().Of(s.SoldIn, s.Tax).Invoice == 0 || !isUndoing && s.SoldIn != i.Month) {
+			if len(i.Sums) > 0 && ((isUndoing && named.TaxedSums().Of(s.SoldIn, s.Tax).Invoice == 0) || (!isUndoing && s.SoldIn != i.Month)) {
 				w.books.fail(taxes, "", "%s takes back %+v, and names no invoice that had it", i.Number, s)
 			}
 		}

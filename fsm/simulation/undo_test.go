@@ -385,7 +385,7 @@ func requireFormerServers(t *testing.T, tx *store.ReadTx, p *store.Plan) {
 func TestUndoKeepsRandomWorldsSound(t *testing.T) {
 	var changed uint64
 	worlds := uint64(sized(4*flagOf[int]("commands")/usualCommands, 1))
-	for number := uint64(0); number < worlds || changed == 0 && number < mostEmptyWorlds; number++ {
+	for number := uint64(0); number < worlds || (changed == 0 && number < mostEmptyWorlds); number++ {
 		w := newWorld()
 		g := newDice(w, registry.MaxFeatureLevel, must(fsm.NewLevels()), flagOf[uint64]("seed"), number)
 		for g.number = 0; g.number < sized(stepsOfWorld/2, checkEvery); g.number++ {

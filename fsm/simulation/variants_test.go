@@ -84,7 +84,7 @@ func (s *state) twin(d *registry.Domain) *registry.Domain {
 	if (d.Registrant == "" || other.Registrant == "") && *s.origins.get(string(d.Name)) != *s.origins.get(string(other.Name)) {
 		return nil
 	}
-	if strings.EqualFold(string(other.Registrant), string(d.Registrant)) || s.isThin(d.Name, d.Sponsor) && (d.Registrant == "" || other.Registrant == "") {
+	if strings.EqualFold(string(other.Registrant), string(d.Registrant)) || (s.isThin(d.Name, d.Sponsor) && (d.Registrant == "" || other.Registrant == "")) {
 		return other
 	}
 	return nil
@@ -103,10 +103,10 @@ func (b *books) variants(e *event) {
 	}
 	for _, c := range e.domains {
 		d := c.next
-		if d == nil || e.is.domain(otherSpelling(d.Name)) == nil || !e.is.joinsSpellings(d.Name) || c.old != nil && e.was.twin(c.old) == nil {
+		if d == nil || e.is.domain(otherSpelling(d.Name)) == nil || !e.is.joinsSpellings(d.Name) || (c.old != nil && e.was.twin(c.old) == nil) {
 			continue
 		}
-		isInSteps := c.old != nil && (e.verb == "tick" && !b.isRequested(e, c.old, d) || strings.HasPrefix(e.does, "contact_"))
+		isInSteps := c.old != nil && ((e.verb == "tick" && !b.isRequested(e, c.old, d)) || strings.HasPrefix(e.does, "contact_"))
 		b.require(e, e.is.twin(d) != nil || allowed("variants change in steps", isInSteps), holders, "%s and its variant have different holders", d.Name)
 	}
 }

@@ -66,15 +66,15 @@ func (b *books) deadlines(e *event, t *touch) {
 		return slices.ContainsFunc([]*registry.Contact{e.was.contact(id), e.is.contact(id)}, func(c *registry.Contact) bool {
 			return c != nil && !slices.ContainsFunc(was.Fields, func(field registry.CheckedField) bool {
 				check := c.Checks.Of(field)
-				return check.State != registry.CheckVerified && check.State != registry.CheckEnded || check.At.Before(was.RequestedAt)
+				return (check.State != registry.CheckVerified && check.State != registry.CheckEnded) || check.At.Before(was.RequestedAt)
 			})
 		})
 	}
 	// One update of a contact may answer a deadline, and change a value about which the TLD then asks.
 	isAskedAgain := was != nil && is != nil && e.does == "contact_update" && is.RequestedAt.Equal(e.is.now) &&
-		(is.RequestedAt.After(was.RequestedAt) || was.IsHeld && !is.IsHeld || is.HoldAt.Before(was.HoldAt))
+		(is.RequestedAt.After(was.RequestedAt) || (was.IsHeld && !is.IsHeld) || is.HoldAt.Before(was.HoldAt))
 	// An answer reaches a contact's names over several ticks, and a name may get its next registrant first.
-	isAskedAgain = isAskedAgain || was != nil && is != nil && d.Registrant != t.old.Registrant && answered(t.old.Registrant)
+	isAskedAgain = isAskedAgain || (was != nil && is != nil && d.Registrant != t.old.Registrant && answered(t.old.Registrant))
 	switch {
 	case was != nil && is == nil, isAskedAgain:
 		b.require(e, answered(d.Registrant) || answered(t.old.Registrant), deadlines, "%s lost its deadline without a check", d.Name)
@@ -95,7 +95,7 @@ func (b *books) deadlines(e *event, t *touch) {
 	}
 	if is != nil {
 		b.require(e, d.Registrant != "", deadlines, "%s has a deadline and no registrant who could end it", d.Name)
-		b.require(e, !is.IsHeld || !is.HoldAt.After(e.is.now) && d.Statuses.Has(registry.StatusServerHold), deadlines, "%s is held before its time, or without the status", d.Name)
+		b.require(e, !is.IsHeld || (!is.HoldAt.After(e.is.now) && d.Statuses.Has(registry.StatusServerHold)), deadlines, "%s is held before its time, or without the status", d.Name)
 	}
 	if t.effects.has(ends) && t.old != nil && isDeletedUnverified(e, t.old) && t.old.ExpiresAt.After(e.is.now) {
 		isProtected := e.is.isInCase(d.Name, func(*openCase) bool { return true }) || t.old.IsLocked() || t.old.Statuses.Has(registry.StatusServerDeleteProhibited)

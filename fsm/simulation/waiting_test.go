@@ -39,7 +39,7 @@ func (b *books) gainsWhatWasSeen(e *event, t *touch, seen *state) {
 	}
 	for i, link := range append([]registry.DomainContact{{ID: t.next.Registrant}}, t.next.Contacts...) {
 		then, now := seen.contact(link.ID), e.was.contact(link.ID)
-		isGained := i == 0 && had.Registrant != link.ID || i > 0 && !slices.Contains(had.Contacts, link)
+		isGained := (i == 0 && had.Registrant != link.ID) || (i > 0 && !slices.Contains(had.Contacts, link))
 		if !isGained || then == nil || now == nil || !namesInCommand(e, string(link.ID)) {
 			continue
 		}
@@ -78,12 +78,12 @@ func namesInCommand(e *event, name string) bool {
 func (b *books) aloneInDNS(e *event, t *touch) {
 	orderer := e.executed.GetActor().GetStaff()
 	isUrgent := e.isUrgent()
-	if orderer == "" && e.staff == "" || e.does == "approval_decide" ||
+	if (orderer == "" && e.staff == "") || e.does == "approval_decide" ||
 		allowed("order that restores or transfers", orderer != "" && t.effects.has(sponsor|returns)) {
 		return
 	}
 	resolves := func(s *state, d *registry.Domain) bool {
-		return d != nil && (d.IsDelegated() || d.IsParkable() && len(s.policyOf(d.Name).Parking.Addresses) > 0)
+		return d != nil && (d.IsDelegated() || (d.IsParkable() && len(s.policyOf(d.Name).Parking.Addresses) > 0))
 	}
 	if e.was.rules.Asks(registry.ApproveHold) && !allowed("urgent command", isUrgent) {
 		b.require(e, !resolves(e.was, t.old) || resolves(e.was, t.next), twoPeople, "%s%s alone took %s out of the DNS", orderer, e.staff, t.old.Name)

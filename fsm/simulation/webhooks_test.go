@@ -86,7 +86,7 @@ func (w *world) checkFeed(tx *store.ReadTx, all []events.Event) {
 	for _, e := range follow(tx, &registry.Person{Registrar: id, Roles: registry.RegistrarRoles()}, 100) {
 		isForAll := e.Type == "periods.held" || e.Type == "periods.resumed"
 		wasOwn := allowed("former sponsor hears of an erasure", e.Type == "contact.erased" && everSponsored(tx, id, registry.ROID(e.Data.ROID)))
-		if !ids[e.ID] || !isForAll && !wasOwn && e.Data.Registrar != string(id) && (len(e.Data.Statuses) > 0 || e.Data.To == "" && !e.Data.Purged) {
+		if !ids[e.ID] || (!isForAll && !wasOwn && e.Data.Registrar != string(id) && (len(e.Data.Statuses) > 0 || (e.Data.To == "" && !e.Data.Purged))) {
 			w.books.fail(feed, "", "%s sees %+v", id, e)
 		}
 	}

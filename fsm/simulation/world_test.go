@@ -158,7 +158,7 @@ func (w *world) pass(target time.Time) {
 			isManual = tx.ClockMode() == registry.ClockManual
 			if due := tx.NextDue(target); len(due) > 0 && due[0].At.After(w.now) {
 				next = due[0].At
-			} else if len(due) > 0 || !isSettled && fsm.Rules().HasWork(tx) { // what the last command left to ticks
+			} else if len(due) > 0 || (!isSettled && fsm.Rules().HasWork(tx)) { // what the last command left to ticks
 				next = w.now
 			}
 			if hold, isHeld := tx.PeriodHold(); isHeld && isManual && hold.Until.After(w.now) && hold.Until.Before(next) {

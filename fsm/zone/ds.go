@@ -81,7 +81,7 @@ func checkSigningChange(ctx *core.Context, old, next *registry.TLD) error {
 	}
 	inUse := false
 	for _, k := range ctx.Tx().ZoneKeys(old.Name) {
-		inUse = inUse || k.State != registry.KeyStandby && k.State != registry.KeyRemoved
+		inUse = inUse || (k.State != registry.KeyStandby && k.State != registry.KeyRemoved)
 	}
 	was := &old.Policy.Signing
 	is := &next.Policy.Signing

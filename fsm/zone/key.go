@@ -415,7 +415,7 @@ func giveUp(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey) (*fsmpb.R
 func abandonedWith(ctx *core.Context, keys []registry.ZoneKey, k *registry.ZoneKey) (abandoned []*registry.ZoneKey) {
 	isNew := policy.IsNewAlgorithm(keys, k.Algorithm)
 	for i := range keys {
-		if o := &keys[i]; o.ID == k.ID || isNew && k.IsSuccessor() && o.IsSuccessor() && o.Algorithm == k.Algorithm && !parentPointsTo(ctx, o) {
+		if o := &keys[i]; o.ID == k.ID || (isNew && k.IsSuccessor() && o.IsSuccessor() && o.Algorithm == k.Algorithm && !parentPointsTo(ctx, o)) {
 			abandoned = append(abandoned, o)
 		}
 	}

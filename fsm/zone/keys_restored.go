@@ -73,7 +73,7 @@ func zoneKeysAdopt(ctx *core.Context, c *fsmpb.ZoneKeysAdopt) (*fsmpb.Result, er
 			activate(ctx, k, before)
 		case isHere(k) || hasMovedOn: // Otherwise the key is treated like any other lost key.
 			// The file of a missing key may still be supplied.
-			k.SignsAll = k.SignsAll || k.Algorithm != entry.Algorithm || k.Role.SignsZone() && !isSignerKnown || !isHere(k)
+			k.SignsAll = k.SignsAll || k.Algorithm != entry.Algorithm || (k.Role.SignsZone() && !isSignerKnown) || !isHere(k)
 			keepRestored(ctx, k)
 			if !isHere(k) && k.Algorithm != entry.Algorithm { // nothing signs with its algorithm, so no DS record may have it (RFC 4035 section 2.2)
 				k.DSMissingAt = ctx.Now()

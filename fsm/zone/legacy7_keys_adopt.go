@@ -88,7 +88,9 @@ func (a *keyAdoption) firstKeys() []*registry.ZoneKey {
 	if slices.ContainsFunc(a.keys, func(k registry.ZoneKey) bool { return k.State != registry.KeyStandby }) {
 		return nil
 	}
-	wasToSign := func(k *registry.ZoneKey) bool { return slices.Contains(a.found, k.ID) || k.Rolling && !a.isMissing(k) }
+	wasToSign := func(k *registry.ZoneKey) bool {
+		return slices.Contains(a.found, k.ID) || (k.Rolling && !a.isMissing(k))
+	}
 	if combined := a.matching(registry.KeyCSK, wasToSign); len(combined) > 0 {
 		return combined[:1]
 	}
@@ -132,7 +134,7 @@ func (a *keyAdoption) advance(role registry.KeyRole) {
 		return
 	}
 	active := actives[0]
-	if a.isMissing(active) || a.algorithm != 0 && a.algorithm != active.Algorithm {
+	if a.isMissing(active) || (a.algorithm != 0 && a.algorithm != active.Algorithm) {
 		spares := a.matching(role, func(k *registry.ZoneKey) bool {
 			return k.State == registry.KeyStandby && !k.Rolling && !a.isMissing(k) && !k.CreatedAt.Before(active.CreatedAt)
 		})

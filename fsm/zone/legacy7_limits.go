@@ -29,7 +29,7 @@ func moveWindow(guard *store.ZoneGuard, level uint32, now time.Time) {
 		recent = []store.Removals{{LastAt: guard.WindowAt, Base: guard.WindowBase, Removed: guard.Removed}}
 	}
 	guard.Recent = slices.DeleteFunc(recent, func(r store.Removals) bool {
-		return now.Sub(r.LastAt) >= policy.PublicationWindow || r.LastAt.Before(guard.ReleasedUntil) && !now.Before(guard.ReleasedUntil)
+		return now.Sub(r.LastAt) >= policy.PublicationWindow || (r.LastAt.Before(guard.ReleasedUntil) && !now.Before(guard.ReleasedUntil))
 	})
 	if len(guard.Recent) == 0 {
 		guard.WindowAt = now

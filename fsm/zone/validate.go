@@ -92,7 +92,7 @@ func checkZoneSerialRaise(k *core.Checker, c *fsmpb.ZoneSerialRaise) {
 func checkZoneKeyID(k *core.Checker, field, value string) {
 	ok := len(value) == zoneKeyIDChars
 	for _, c := range []byte(value) {
-		ok = ok && (c >= '0' && c <= '9' || c >= 'a' && c <= 'f')
+		ok = ok && ((c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'))
 	}
 	k.Require(ok, field, value, "the id of a key has %d hexadecimal digits", zoneKeyIDChars)
 }

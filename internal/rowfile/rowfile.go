@@ -29,7 +29,7 @@ type Column struct {
 func (c *Column) isCalled(heading string) bool {
 	heading, _, _ = strings.Cut(strings.ToLower(heading), "(")
 	name := strings.Map(func(c rune) rune {
-		if isBlank(c) && c != '\t' || c == '_' || c == '-' {
+		if (isBlank(c) && c != '\t') || c == '_' || c == '-' {
 			return -1
 		}
 		return c
@@ -72,7 +72,7 @@ func NewReader(text io.Reader, columns []Column) (*Reader, error) {
 	if err != nil && !errors.Is(err, ErrNoHeadings) {
 		return nil, err
 	}
-	if err != nil || t.checkTitle(h) != nil && filled(h.cells) == 1 || r.isValue(h) {
+	if err != nil || (t.checkTitle(h) != nil && filled(h.cells) == 1) || r.isValue(h) {
 		return r, r.beginWithoutHeadings()
 	}
 	if err := t.checkTitle(h); err != nil {

@@ -162,7 +162,7 @@ func FuzzRows(f *testing.F) {
 			last = line
 		}
 		readAll(rowfile.NewReader(strings.NewReader(text), []rowfile.Column{{Name: "id", IsWord: true}, {Name: "b", IsAmount: true, IsOptional: true}}))
-		if !utf8.ValidString(text) || strings.ContainsFunc(text, func(c rune) bool { return c != '\n' && c < ' ' || c > '~' }) {
+		if !utf8.ValidString(text) || strings.ContainsFunc(text, func(c rune) bool { return (c != '\n' && c < ' ') || c > '~' }) {
 			return // encoding/csv trims every kind of space
 		}
 		peer := csv.NewReader(strings.NewReader(text))
@@ -173,7 +173,7 @@ func FuzzRows(f *testing.F) {
 			got = append(got, cells)
 			return nil
 		})
-		if (err == nil) != (wantErr == nil) || err == nil && !slices.EqualFunc(got, want, slices.Equal) {
+		if (err == nil) != (wantErr == nil) || (err == nil && !slices.EqualFunc(got, want, slices.Equal)) {
 			t.Fatalf("got %q, %v; encoding/csv gives %q, %v", got, err, want, wantErr)
 		}
 	})

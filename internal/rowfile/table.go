@@ -154,7 +154,7 @@ func (t *Table) checkTitle(h headings) error {
 		if isComment(line) || h.key >= len(cells) || cells[h.key] == "" || strings.ContainsAny(cells[h.key], " :=") {
 			continue
 		}
-		if width := len(withoutPadding(h.cells)); strings.Contains(cells[h.key], ".") || len(cells) >= width && 2*filled(cells) > width {
+		if width := len(withoutPadding(h.cells)); strings.Contains(cells[h.key], ".") || (len(cells) >= width && 2*filled(cells) > width) {
 			return fmt.Errorf("line %d looks like a row, and stands above the headings of line %d: move it below them, or begin it with #",
 				t.text.used+at+1, t.text.used+h.at+1)
 		}
@@ -209,7 +209,7 @@ func (t *Table) Next() (cells []string, line int, err error) {
 		r := t.cells(0, t.separator)
 		line := t.text.used + 1
 		problem := t.mismatch(r)
-		if isComment(text) && (t.hashIsComment || filled(r.cells) == 1 || problem != "" && 2*filled(r.cells) <= len(t.Headings)) {
+		if isComment(text) && (t.hashIsComment || filled(r.cells) == 1 || (problem != "" && 2*filled(r.cells) <= len(t.Headings))) {
 			t.text.skip(1)
 			continue
 		}

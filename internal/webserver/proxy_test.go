@@ -45,7 +45,7 @@ func TestClientBehindProxies(t *testing.T) {
 		{"an empty entry", proxy, []string{"192.0.2.1,"}, refused},
 	} {
 		w := ask(handler, c.from, c.headers...)
-		if c.want == refused && w.Code != http.StatusBadRequest || c.want != refused && w.Body.String() != c.want {
+		if (c.want == refused && w.Code != http.StatusBadRequest) || (c.want != refused && w.Body.String() != c.want) {
 			t.Errorf("%s: got %d %s, want %q", c.name, w.Code, w.Body, c.want)
 		}
 	}

@@ -202,7 +202,7 @@ func (r *Reporter) takeStatus(status *Status, now time.Time) (turn int) {
 		for _, key := range keys {
 			f := r.followed[key]
 			// If two nodes have mailed it, the one with the lower id stays responsible.
-			if f == nil || f.By == r.NodeID && r.NodeID < node {
+			if f == nil || (f.By == r.NodeID && r.NodeID < node) {
 				continue
 			}
 			f.By = node
@@ -230,7 +230,7 @@ func (r *Reporter) news(status *Status, now time.Time) (due, ended []*followed) 
 		case status.Unsure != nil && status.Unsure(&f.Finding): // it may only be out of sight
 			f.seenAt = now
 		case now.Sub(f.seenAt) < endIntervals*r.Interval:
-		case f.By == r.NodeID || turn == 0 && !slices.Contains(slices.Collect(maps.Keys(status.Mailed)), f.By):
+		case f.By == r.NodeID || (turn == 0 && !slices.Contains(slices.Collect(maps.Keys(status.Mailed)), f.By)):
 			ended = append(ended, f)
 		default:
 			delete(r.followed, key)

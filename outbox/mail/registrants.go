@@ -94,7 +94,7 @@ func describeExpired(tx *store.ReadTx, d *registry.Domain, item *Item) bool {
 		item.Until = d.PhaseEndsAt
 		item.IsRenewable = core.RenewalRestores(tx, d)
 	}
-	return item.IsOver || d.Phase == registry.PhaseNone && !d.ExpiryGraceEndsAt.IsZero()
+	return item.IsOver || (d.Phase == registry.PhaseNone && !d.ExpiryGraceEndsAt.IsZero())
 }
 
 func describeTransferRequest(tx *store.ReadTx, d *registry.Domain, item *Item) bool {

@@ -15,7 +15,7 @@ const maxDigestLines = 200
 // mailedRegistrars returns the registrars that have a mail address and are not disabled.
 func mailedRegistrars(tx *store.ReadTx) []*registry.Registrar {
 	return slices.DeleteFunc(slices.Clone(tx.Registrars()), func(r *registry.Registrar) bool {
-		return r.State == registry.RegistrarDisabled || r.Email == "" && tx.MailSettings(registry.RegistrarRecipient(r.ID)).Address == ""
+		return r.State == registry.RegistrarDisabled || (r.Email == "" && tx.MailSettings(registry.RegistrarRecipient(r.ID)).Address == "")
 	})
 }
 

@@ -34,7 +34,7 @@ func TestTLSAndLoginAtTheRelay(t *testing.T) {
 			m := newMailer(relay, "n1", &bytes.Buffer{})
 			c.change(m.Transport.(*Relay))
 			_, err := m.Test(t.Context(), "ops@nic.example", "")
-			if mails := relay.Take(); (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) || (err == nil) != (len(mails) == 1) {
+			if mails := relay.Take(); (err == nil) != (c.want == "") || (err != nil && !strings.Contains(err.Error(), c.want)) || (err == nil) != (len(mails) == 1) {
 				t.Errorf("got %v and %d mails, want %q", err, len(mails), c.want)
 			}
 		})

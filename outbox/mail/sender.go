@@ -82,7 +82,7 @@ func (s *Sender) Run(ctx context.Context) {
 		if err != nil && ctx.Err() == nil {
 			s.Log.Debug("mail waits", "error", err)
 		}
-		if s.rest(ctx, seen) != nil || err != nil && s.isBroken.Load() {
+		if s.rest(ctx, seen) != nil || (err != nil && s.isBroken.Load()) {
 			return
 		}
 	}
@@ -138,7 +138,7 @@ func (s *Sender) round(ctx context.Context) error {
 		if err != nil {
 			return s.broken(err)
 		}
-		if areLeft, err := s.sendRoundRobin(ctx, t, served, groups, seen); err != nil || !areLeft && !mayBeCut(groups) {
+		if areLeft, err := s.sendRoundRobin(ctx, t, served, groups, seen); err != nil || (!areLeft && !mayBeCut(groups)) {
 			return err
 		}
 	}

@@ -31,7 +31,7 @@ func mailedStaff(tx *store.ReadTx) (staff []*registry.Person) {
 }
 
 func awaits(tx *store.ReadTx, p *registry.Proposal, person *registry.Person) bool {
-	isUndecided := p.State == registry.ProposalWaits && !core.HasLapsed(tx, p) || p.State == registry.ProposalUrgent
+	isUndecided := (p.State == registry.ProposalWaits && !core.HasLapsed(tx, p)) || p.State == registry.ProposalUrgent
 	return isUndecided && !core.IsSender(p, person.Name) && fsm.Rules().SeesProposal(tx, person.Name, person.TLDs, p) && fsm.Rules().MayDecide(tx, person.Name, p)
 }
 

@@ -138,7 +138,7 @@ func (t templates) read(files fs.FS, known map[string]*template.Template) error 
 		}
 		language := path.Dir(name)
 		kind := strings.TrimSuffix(path.Base(name), ".txt")
-		if !registry.IsLanguage(language) || known != nil && known[kind] == nil {
+		if !registry.IsLanguage(language) || (known != nil && known[kind] == nil) {
 			return fmt.Errorf("%s is no template: name it LANGUAGE/KIND.txt like those that cadastre mail templates writes", name)
 		}
 		content, err := fs.ReadFile(files, name)

@@ -65,7 +65,7 @@ func (b *batch) merge(ctx context.Context, wanted []*fsmpb.TmchEntry) (err error
 			continue
 		}
 		switch {
-		case !hasMore || len(wanted) > 0 && wanted[0].GetKey() < page[0].GetKey():
+		case !hasMore || (len(wanted) > 0 && wanted[0].GetKey() < page[0].GetKey()):
 			b.put, wanted = append(b.put, wanted[0]), wanted[1:]
 		case len(wanted) == 0 || page[0].GetKey() < wanted[0].GetKey():
 			b.remove, page = append(b.remove, page[0].GetKey()), page[1:]

@@ -165,7 +165,7 @@ func (w *worker) deliver(ctx context.Context) {
 			p.FailingSince = now
 		}
 		p.Problem, p.RetryAt = a.problem, now.Add(max(outbox.RetryAfter(p.Failures), a.retryAfter))
-		w.isOff = a.problem == registry.WebhookGone || now.Sub(p.FailingSince) > giveUpAfter && now.Sub(resumedAt) > giveUpAfter
+		w.isOff = a.problem == registry.WebhookGone || (now.Sub(p.FailingSince) > giveUpAfter && now.Sub(resumedAt) > giveUpAfter)
 		if p.Failures == 1 || w.isOff {
 			w.Log.Warn("webhook fails", "registrar", string(w.hook.Registrar), "name",
 				w.hook.Name, "problem", a.problem.String(), "status", a.status, "switched_off", w.isOff)

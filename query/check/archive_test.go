@@ -12,7 +12,7 @@ func (w *world) rowsOfThePast() (rows map[string]string, archived int) {
 	rows = map[string]string{}
 	w.View(func(tx *store.ReadTx) {
 		tx.EachRow(func(key string, value []byte) {
-			if key[0] == 0x40 || 0xA8 <= key[0] && key[0] <= 0xAB {
+			if key[0] == 0x40 || (0xA8 <= key[0] && key[0] <= 0xAB) {
 				rows[key] = string(value)
 			}
 		})

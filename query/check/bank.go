@@ -20,7 +20,7 @@ func (c *checker) bankPayments() {
 		if number, _ := c.tx.ImportedAs(p); number != p.Number {
 			c.problem(WrongIndex, object, "it is not on record as imported, so it could be booked again")
 		}
-		if waits != c.tx.IsBankPaymentQueued(p.Number) || !waits && p.Payer+p.Text != "" {
+		if waits != c.tx.IsBankPaymentQueued(p.Number) || (!waits && p.Payer+p.Text != "") {
 			c.problem(WrongIndex, object, "it is %s, which does not fit the queue or what is kept of its payer", p.State)
 		}
 		fits := (p.State == store.BankBooked) == p.Rest().IsZero() && p.Rest().Sign() != -p.Amount.Sign()

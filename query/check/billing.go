@@ -114,7 +114,7 @@ func (c *checker) bookedSums(object string, a *store.AccountMonth, booked store.
 	}
 	for _, s := range booked {
 		i, found := c.tx.InvoiceAt(s.Invoice)
-		if s.Invoice != 0 && (!found || i.Registrar != a.Registrar || !i.IsRecovered && i.TaxedSums().Of(s.SoldIn, s.Tax) != s) {
+		if s.Invoice != 0 && (!found || i.Registrar != a.Registrar || (!i.IsRecovered && i.TaxedSums().Of(s.SoldIn, s.Tax) != s)) {
 			c.problem(WrongLedger, object, "the document with the number %d does not have the sum that was booked for it", s.Invoice)
 		}
 	}

@@ -35,7 +35,7 @@ func (c *checker) isLeftByEarlierLevels(m store.IndexMismatch) bool {
 		return !m.IsMissing && c.tx.HasHost(name)
 	case store.IndexOfDueDomains:
 		d, found := c.tx.Domain(name)
-		return !m.IsMissing || found && d.Pending != nil
+		return !m.IsMissing || (found && d.Pending != nil)
 	default:
 		return false
 	}

@@ -46,7 +46,7 @@ func (c *checker) paymentRequests() {
 	})
 	c.tx.EachBalance(func(account store.Account, currency string, amount money.Amount) {
 		k := balanceKey{account, currency}
-		isShown := shown[k] || account.IsDebt() && debts[k] == amount.Neg()
+		isShown := shown[k] || (account.IsDebt() && debts[k] == amount.Neg())
 		if account.IsOfCustomer() && !amount.IsZero() && !isShown && c.err == nil {
 			c.problem(WrongLedger, "account "+string(account), "it has %s, which no payment request shows", amount.FormatWithCurrency(currency))
 		}

@@ -45,7 +45,7 @@ func (o *objectCheck) planItems(p *store.Plan) (goesOn bool) {
 		goesOn = o.next()
 		return goesOn
 	})
-	if goesOn && (counts.Total()+p.Forgotten != p.Counts.Total() || p.Forgotten == 0 && counts != p.Counts) {
+	if goesOn && (counts.Total()+p.Forgotten != p.Counts.Total() || (p.Forgotten == 0 && counts != p.Counts)) {
 		o.problem(WrongCounter, planObject(p.Number), "it counts %+v, but its items add up to %+v", p.Counts, counts)
 	}
 	return goesOn

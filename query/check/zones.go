@@ -150,7 +150,7 @@ func (z *zoneCheck) awaitsParking(tld *registry.TLD, owner registry.DomainName) 
 func (z *zoneCheck) outdated(object string, owner registry.DomainName, message string) {
 	isMalformed := func(ds registry.DelegationSigner) bool { return !ds.IsWellFormed() }
 	d, found := z.tx.Domain(owner)
-	if z.tx.HasHost(owner) || found && d.Redirect != nil && slices.ContainsFunc(d.Redirect.DS, isMalformed) {
+	if z.tx.HasHost(owner) || (found && d.Redirect != nil && slices.ContainsFunc(d.Redirect.DS, isMalformed)) {
 		z.repairable(WrongZone, object, "%s", message)
 		return
 	}

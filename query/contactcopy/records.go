@@ -84,7 +84,7 @@ func (g *gathering) addRequests() {
 
 func (g *gathering) addMail() {
 	g.tx.EachNoticeOf(registry.ContactRecipient(g.id), func(n *registry.Notice) bool {
-		if n.Event != nil && n.Event.Contact == g.roid || n.Event == nil && g.deletedAt.IsZero() { // other contacts may have had the id
+		if (n.Event != nil && n.Event.Contact == g.roid) || (n.Event == nil && g.deletedAt.IsZero()) { // other contacts may have had the id
 			g.out.Mail = append(g.out.Mail, Mail{At: n.At, Kind: n.Kind, Subject: n.Subject, State: string(n.State), Problem: n.Problem()})
 		}
 		return true
@@ -162,7 +162,7 @@ func (g *gathering) isFoundBy(d *registry.Disclosure) bool {
 // its deposit included unused contacts too.
 func (g *gathering) isInDeposit(d *registry.Disclosure) bool {
 	isOther := func(tld *registry.TLD) bool { return string(tld.Name) != d.Key && !tld.CreatedAt.After(d.At) }
-	return g.isUsedIn(d.Key) || !slices.ContainsFunc(g.tx.TLDs(), isOther) && g.wasAt(d.At, func(*registry.Contact) bool { return true })
+	return g.isUsedIn(d.Key) || (!slices.ContainsFunc(g.tx.TLDs(), isOther) && g.wasAt(d.At, func(*registry.Contact) bool { return true }))
 }
 
 // isUsedIn reports whether a name of the TLD names or named the contact.

@@ -32,7 +32,7 @@ func (g *gathering) isSecretLook(d *registry.Disclosure) bool {
 
 // isSecretQuote is isSecret for a record that quotes the contact.
 func (g *gathering) isSecretQuote(q *store.Quote) bool {
-	if q.Kind == store.QuoteDisclosure && !q.IsOfRequest || q.Kind == store.QuoteGrant {
+	if (q.Kind == store.QuoteDisclosure && !q.IsOfRequest) || q.Kind == store.QuoteGrant {
 		return g.isSecretInquiry(q.Subject, q.At)
 	}
 	return g.isSecret(q.Subject, q.Case, q.At)
@@ -66,7 +66,7 @@ func (g *gathering) isOfCase(file *store.CaseFile, subject string, at time.Time)
 			return true
 		}
 	}
-	return strings.EqualFold(file.ID, subject) || isBeforeEnd(file, at) && g.tx.SecretCaseHadContact(file.ID, registry.ContactID(subject))
+	return strings.EqualFold(file.ID, subject) || (isBeforeEnd(file, at) && g.tx.SecretCaseHadContact(file.ID, registry.ContactID(subject)))
 }
 
 func isBeforeEnd(file *store.CaseFile, at time.Time) bool {

@@ -229,7 +229,7 @@ func contactAlone(tx *store.ReadTx, c *registry.Contact, to Audience) (out *Cont
 	if uri == "" {
 		uri = sponsorPage(sponsor)
 	}
-	whole := to.owns(c.Sponsor) || to.Grant != nil && coversUsers(tx, to.Grant, c.ID)
+	whole := to.owns(c.Sponsor) || (to.Grant != nil && coversUsers(tx, to.Grant, c.ID))
 	isShown = whole || domainsShow(tx, c.ID, to)
 	withheld := withheldFields(policies, c, whole, !whole && ownDomainsShow(tx, c.ID, to))
 	if !isShown {

@@ -68,7 +68,8 @@ func WebAddress(text string) string {
 		text = "https://" + text
 	}
 	at, err := url.Parse(text)
-	if err != nil || at.Scheme != "https" && at.Scheme != "http" || at.User != nil || !strings.Contains(at.Host, ".") || strings.ContainsAny(text, " \t\r\n\"<>") {
+	if err != nil || (at.Scheme != "https" && at.Scheme != "http") || at.User != nil ||
+		!strings.Contains(at.Host, ".") || strings.ContainsAny(text, " \t\r\n\"<>") {
 		return ""
 	}
 	return text

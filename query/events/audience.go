@@ -57,7 +57,7 @@ func (a *Audience) shape(tx *store.ReadTx, f *fact) bool {
 		return true
 	}
 	// Registrars are told of the transfers that a secret case causes, and of nothing else.
-	if !a.seesNames || f.isSecret && f.Data.To == "" {
+	if !a.seesNames || (f.isSecret && f.Data.To == "") {
 		return false
 	}
 	if f.isSecret || f.Data.Registrar != string(a.registrar) {

@@ -80,7 +80,7 @@ func factOf(tx *store.ReadTx, c *store.Change) *fact {
 	if what == "erased" {
 		f.erased(tx, c.ROID, c)
 	}
-	if f.IsImport = isImport(c) || c.Deleted && wasCopy(tx, c, last); f.IsImport && !c.Deleted {
+	if f.IsImport = isImport(c) || (c.Deleted && wasCopy(tx, c, last)); f.IsImport && !c.Deleted {
 		what = "imported"
 	}
 	f.Type = c.Kind.String() + "." + what
@@ -272,7 +272,7 @@ func (f *fact) ofCluster(tx *store.ReadTx, c *store.Change) *fact {
 		f.Data.Command = verb
 	case c.Key == core.PeriodsResumed && (verb == "periods_resume" || verb == "tick"):
 		f.Type = "periods.resumed"
-	case verb == "numbers_raise" && c.Key != "" || verb == "periods_resume":
+	case (verb == "numbers_raise" && c.Key != "") || verb == "periods_resume":
 		f.Type = "periods.held"
 		f.Data.ExpiresAt = c.Key
 	case verb == "contact_erase": // of a contact that stays, or was deleted before

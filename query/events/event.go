@@ -94,7 +94,7 @@ func kindOf(eventType string) string {
 func matches(filter []string, eventType string) bool {
 	return len(filter) == 0 || slices.ContainsFunc(filter, func(pattern string) bool {
 		kind, isAll := strings.CutSuffix(pattern, ".*")
-		return pattern == eventType || isAll && kind == kindOf(eventType)
+		return pattern == eventType || (isAll && kind == kindOf(eventType))
 	})
 }
 

@@ -73,7 +73,7 @@ func Read(tx *store.ReadTx, q Query) (*Page, error) {
 			if place.Compare(q.After) <= 0 {
 				continue
 			}
-			if n >= len(changes) && !add(place, others[n-len(changes)]) || n < len(changes) && !add(place, factOf(tx, &changes[n])) {
+			if (n >= len(changes) && !add(place, others[n-len(changes)])) || (n < len(changes) && !add(place, factOf(tx, &changes[n]))) {
 				return false
 			}
 		}

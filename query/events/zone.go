@@ -91,7 +91,7 @@ func (q *ZoneQuery) place(tx *store.ReadTx, epochs *epochs) (registry.EventPlace
 		return p, err
 	case life != len(epochs.restores):
 		return p, restored(q.After, advice)
-	case p.Index > end || p.Index == end && p.Count > 0:
+	case p.Index > end || (p.Index == end && p.Count > 0):
 		return p, badCursor(q.After, "the registry has not given this cursor: it lies in the future")
 	case p.Index < oldest:
 		return p, &registry.Error{

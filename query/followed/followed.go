@@ -116,7 +116,7 @@ func Read(tx *store.ReadTx, req *Request) (*Page, error) {
 		tx.EachParkedDomainAfter(registry.DomainName(req.After), domain)
 	case WithServers, WithDS:
 		tx.EachDomainAfter(req.After, func(d *registry.Domain) bool {
-			has := req.List == WithServers && len(d.NameServerNames()) > 0 || req.List == WithDS && len(d.DS)+len(d.Keys) > 0
+			has := (req.List == WithServers && len(d.NameServerNames()) > 0) || (req.List == WithDS && len(d.DS)+len(d.Keys) > 0)
 			p.addIf(has && d.TLD == tld.Name && (!req.ForZoneFile || d.IsDelegated()), string(d.Name))
 			return p.hasRoomAfter(string(d.Name))
 		})
@@ -151,7 +151,7 @@ func Read(tx *store.ReadTx, req *Request) (*Page, error) {
 // dependsOnZoneFile reports whether a name changes if a zone file lacks it.
 func dependsOnZoneFile(tx *store.ReadTx, name registry.DomainName) bool {
 	d, found := tx.Domain(name)
-	return found && d.IsDelegated() || tx.IsZoneOnly(name.Parent(), registry.KindDomain, string(name))
+	return (found && d.IsDelegated()) || tx.IsZoneOnly(name.Parent(), registry.KindDomain, string(name))
 }
 
 func (p *Page) readDue(tx *store.ReadTx, req *Request) error {

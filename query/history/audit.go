@@ -73,7 +73,7 @@ func (q *Query) Each(ctx context.Context, tx *store.ReadTx, fn func(*store.Chang
 }
 
 func (q *Query) asksFor(c *store.Change) bool {
-	if q.Object != "" && (!c.At.After(q.Since) && !q.Since.IsZero() || c.At.After(q.Until) && !q.Until.IsZero()) {
+	if q.Object != "" && ((!c.At.After(q.Since) && !q.Since.IsZero()) || (c.At.After(q.Until) && !q.Until.IsZero())) {
 		return false
 	}
 	return (q.Actor == "" || q.Actor == c.Actor || q.Actor == c.Person || q.Actor == registry.ParseAgent(c.Person).Staff) &&

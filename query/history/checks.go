@@ -17,7 +17,7 @@ func ChecksOf(c *registry.Contact, look Look) []registry.ContactCheck {
 		if !look.Opens(c) {
 			checks[i].Reference = ""
 		}
-		if look.isOwn || look.sponsor != "" && checks[i].By != string(look.sponsor) {
+		if look.isOwn || (look.sponsor != "" && checks[i].By != string(look.sponsor)) {
 			checks[i].By = ""
 			checks[i].Reference = ""
 		}

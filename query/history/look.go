@@ -43,7 +43,7 @@ type Look struct {
 
 // Opens reports whether the look is for the contact.
 func (l Look) Opens(c *registry.Contact) bool {
-	return l.contact == c.ID.Key() || l.sponsor != "" && l.sponsor == c.Sponsor
+	return l.contact == c.ID.Key() || (l.sponsor != "" && l.sponsor == c.Sponsor)
 }
 
 // SponsorLook is the look of a registrar at its own contacts, which needs no record.

@@ -72,7 +72,8 @@ func secretFields(message protoreflect.Message) (secret []protoreflect.FieldDesc
 	for i, fields := 0, message.Descriptor().Fields(); i < fields.Len(); i++ {
 		field := fields.Get(i)
 		name := string(fields.Get(i).Name())
-		isSecret := strings.Contains(name, "password") || strings.HasPrefix(name, "auth_") || strings.Contains(name, "key") && field.Kind() == protoreflect.BytesKind
+		isSecret := strings.Contains(name, "password") || strings.HasPrefix(name, "auth_") ||
+			(strings.Contains(name, "key") && field.Kind() == protoreflect.BytesKind)
 		if !isSecret || !message.Has(field) {
 			continue
 		}

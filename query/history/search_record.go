@@ -35,7 +35,7 @@ func SearchMatches(key string, c *registry.Contact) bool {
 	switch {
 	case isSearch && property == "fn":
 		return slices.ContainsFunc(c.SearchNames(), func(n registry.SearchName) bool {
-			return isPrefix && strings.HasPrefix(n.Name, registry.FoldNamePrefix(text)) || !isPrefix && n.Name == registry.FoldName(text)
+			return (isPrefix && strings.HasPrefix(n.Name, registry.FoldNamePrefix(text))) || (!isPrefix && n.Name == registry.FoldName(text))
 		})
 	case isSearch && property == "handle" && isPrefix:
 		return strings.HasPrefix(c.ID.Key(), registry.ContactID(text).Key())

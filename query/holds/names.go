@@ -45,7 +45,7 @@ func ReadPeriods(tx *store.ReadTx, registrar registry.RegistrarID) *HeldPeriods 
 	seen := map[registry.DomainName]bool{} // A parked name that has changed is also listed among the due names.
 	add := func(name registry.DomainName) {
 		d, found := tx.Domain(name)
-		if !found || seen[name] || registrar != "" && d.Sponsor != registrar || tx.IsPurgeOrdered(d) {
+		if !found || seen[name] || (registrar != "" && d.Sponsor != registrar) || tx.IsPurgeOrdered(d) {
 			return
 		}
 		tld, found := tx.TLD(d.TLD)

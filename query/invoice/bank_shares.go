@@ -153,7 +153,7 @@ func (p *BankPayment) DebtsWithout(payer string) (sentences []string) {
 	left := map[string]money.Amount{}
 	debts := map[string][]ShareDebt{}
 	for _, share := range p.Shares {
-		if share.Balance == "" || payer != "" && share.To != TypedPayer(payer) {
+		if share.Balance == "" || (payer != "" && share.To != TypedPayer(payer)) {
 			continue
 		}
 		owner := "Registrar " + share.To

@@ -69,7 +69,7 @@ func TestInvoicesAreInTheUnitOfTheirCurrency(t *testing.T) {
 			t.Errorf("%+v: %s", test, got)
 		}
 		for _, what := range invoice.Exports() {
-			if text := w.Write(invoice.Request{What: what}); test.currency == "JPY" && strings.Contains(text, ".00") || strings.Contains(text, "0000000000") {
+			if text := w.Write(invoice.Request{What: what}); (test.currency == "JPY" && strings.Contains(text, ".00")) || strings.Contains(text, "0000000000") {
 				t.Errorf("the export %s has wrong decimals:\n%s", what, text)
 			}
 		}

@@ -177,7 +177,7 @@ func (e *export) paidOn(i *store.Invoice) (day string) {
 		entered := e.tx.Calendar().Day(row.At)
 		booked := cmp.Or(row.BookedOn, entered)
 		// After a restore, the payment is entered again.
-		isBefore := !entered.After(i.Day()) || i.IsRecovered && !booked.After(i.Day())
+		isBefore := !entered.After(i.Day()) || (i.IsRecovered && !booked.After(i.Day()))
 		if i.Corrects == "" && row.From == store.AccountBank && isBefore {
 			day = max(day, booked.Format(time.DateOnly))
 		}

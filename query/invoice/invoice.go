@@ -104,7 +104,7 @@ func Summary(i *store.Invoice) Invoice {
 // Find returns the document with the number. If id is not empty, it must be that registrar's.
 func Find(tx *store.ReadTx, id registry.RegistrarID, number string) (*store.Invoice, error) {
 	i, found := tx.Invoice(number)
-	if !found || id != "" && i.Registrar != id {
+	if !found || (id != "" && i.Registrar != id) {
 		return nil, refuse(registry.CodeObjectDoesNotExist, "invoice", number, "there is no such invoice or credit note")
 	}
 	return i, nil

@@ -214,7 +214,7 @@ func checkExactInUBL(t *testing.T, d *invoice.InvoiceDocument) {
 	logtest.Check(t, err)
 	i, format := d.Invoice, registry.UnitOf(d.Invoice.Currency).Format
 	if format(read.GetNetMinor()) != i.Net || format(read.GetTaxMinor()) != i.Tax || format(read.GetDueMinor()) != i.Due ||
-		d.ConvertedTax != nil && read.GetExchangeRate() != d.ConvertedTax.Rate {
+		(d.ConvertedTax != nil && read.GetExchangeRate() != d.ConvertedTax.Rate) {
 		t.Errorf("%+v is read as %v", i, read)
 	}
 }
@@ -257,7 +257,7 @@ func TestTaxOfSalesAndUndoingsAddsUpToNothing(t *testing.T) {
 		checkReturns(t, documents)
 		for _, d := range documents {
 			checkExactInUBL(t, d)
-			if d.Invoice.Registrar == "prepaid" && d.Invoice.DueOn != "" || d.Invoice.Currency == "JPY" && strings.Contains(d.Invoice.Tax, ".") {
+			if (d.Invoice.Registrar == "prepaid" && d.Invoice.DueOn != "") || (d.Invoice.Currency == "JPY" && strings.Contains(d.Invoice.Tax, ".")) {
 				t.Errorf("seed %d: a prepaid account owes, or a yen is split: %+v", seed, d.Invoice)
 			}
 		}

@@ -59,7 +59,7 @@ func ReadTotals(tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
 	tx.InvoicesOf(month, func(i *store.Invoice) bool {
 		s := sums[i.Currency]
 		// the other documents are recovered ones or corrections by staff
-		if i.Direct != nil && i.Corrects == "" || !i.IsRecovered && !i.IssuedAt.Before(end) {
+		if (i.Direct != nil && i.Corrects == "") || (!i.IsRecovered && !i.IssuedAt.Before(end)) {
 			s.invoiced, s.tax, s.due = s.invoiced.Plus(i.Net), s.tax.Plus(i.TaxAmount), s.due.Plus(i.Due)
 			sums[i.Currency] = s
 		}

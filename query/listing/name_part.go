@@ -47,7 +47,7 @@ func (p *NamePart) Index(name []byte) int {
 	if dot := bytes.IndexByte(name, '.'); dot >= 0 && !p.hasDot {
 		name = name[:dot]
 	}
-	isEncoded := bytes.HasPrefix(name, []byte(idn.Prefix)) || p.hasDot && bytes.Contains(name, []byte("."+idn.Prefix))
+	isEncoded := bytes.HasPrefix(name, []byte(idn.Prefix)) || (p.hasDot && bytes.Contains(name, []byte("."+idn.Prefix)))
 	if isEncoded && !bytes.Contains(p.text, []byte(idn.Prefix)) {
 		if p.isPlain && !bytes.Contains(name, p.text) {
 			return -1

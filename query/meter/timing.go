@@ -50,7 +50,7 @@ type probe struct {
 // isPublished reports whether the zone has the change.
 func (p probe) isPublished(tx *store.ReadTx, tld registry.DomainName) bool {
 	oldest, isBehind := tx.OldestDirty(tld)
-	return !isBehind || oldest > p.index && tx.ZoneState(tld).Publications > p.publications
+	return !isBehind || (oldest > p.index && tx.ZoneState(tld).Publications > p.publications)
 }
 
 // probes holds the probes of each zone, oldest first. No probe is kept for longer than the highest

@@ -156,13 +156,13 @@ func Tests(tx *store.ReadTx, r *registry.Registrar) (items []Item) {
 	for _, name := range r.TLDs {
 		if tld, found := tx.TLD(name); found {
 			model := tld.Policy.DataModel
-			isThin := model == registry.DataModelThin || model == registry.DataModelPerRegistrar && slices.Contains(r.ThinTLDs, name)
+			isThin := model == registry.DataModelThin || (model == registry.DataModelPerRegistrar && slices.Contains(r.ThinTLDs, name))
 			hasContacts = hasContacts || !isThin
 			hasHosts = hasHosts || !tld.Policy.HostAttributes
 		}
 	}
 	for _, operation := range registry.TestOperations() {
-		if object, _, _ := strings.Cut(string(operation), ":"); object == "contact" && !hasContacts || object == "host" && !hasHosts {
+		if object, _, _ := strings.Cut(string(operation), ":"); (object == "contact" && !hasContacts) || (object == "host" && !hasHosts) {
 			continue
 		}
 		item := Item{Name: string(operation), Title: titles[operation], Detail: "Not yet"}

@@ -87,7 +87,7 @@ func (f *follower) change(at time.Time, old, next *registry.Domain) {
 		}
 		// A deletion undoes all charges whose grace period still runs. A transfer undoes automatic
 		// renewals, and ends the other grace periods early.
-		if !c.EndsAt.After(at) || !isDeletion && c.Kind != registry.GraceAutoRenew {
+		if !c.EndsAt.After(at) || (!isDeletion && c.Kind != registry.GraceAutoRenew) {
 			f.settle(earlier(at, c.EndsAt), c)
 		}
 		return true

@@ -65,7 +65,7 @@ func ContinueStatement(
 	s.Opening = after.Balance
 	s.Closing = after.Balance
 	tx.AccountRowsAfter(account, after.Number, func(row *store.LedgerRow) bool {
-		if err = ctx.Err(); err != nil || !to.IsZero() && !row.At.Before(to) {
+		if err = ctx.Err(); err != nil || (!to.IsZero() && !row.At.Before(to)) {
 			return false
 		}
 		if row.Currency != s.Currency {

@@ -38,7 +38,7 @@ func TestLapsedRequestIsNoDeletion(t *testing.T) {
 	w.View(func(tx *store.ReadTx) {
 		wasPurged := false
 		tx.History(roid, func(v *store.Version) bool {
-			wasPurged = wasPurged || !v.Deleted && v.Domain().Statuses.Has(registry.StatusPendingDelete)
+			wasPurged = wasPurged || (!v.Deleted && v.Domain().Statuses.Has(registry.StatusPendingDelete))
 			return true
 		})
 		if !wasPurged || tx.HasDomain("asked.third") {

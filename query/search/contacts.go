@@ -78,7 +78,7 @@ func (q *Query) findContacts(ctx context.Context, tx *store.ReadTx, r *Result) e
 		limit = maxDecodedContacts
 	}
 	tx.EachContactText(q.Person.Registrar, q.After, func(id []byte, texts [][]byte) bool {
-		if wanted.areIn(texts) || number != "" && hasNumberNow(tx, registry.ContactID(id), number) {
+		if wanted.areIn(texts) || (number != "" && hasNumberNow(tx, registry.ContactID(id), number)) {
 			if len(ids) == maxContacts {
 				r.NextContacts = string(ids[maxContacts-1])
 				return false

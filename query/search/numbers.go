@@ -49,5 +49,5 @@ func hasNumberNow(tx *store.ReadTx, id registry.ContactID, number string) bool {
 // hasNumber reports whether the number is the contact's identity number or ends its telephone number.
 func hasNumber(c *registry.Contact, number string) bool {
 	dialled := strings.TrimLeft(number, "0")
-	return plainNumber(c.Identity.Number) == number || len(dialled) >= minNumberDigits && strings.HasSuffix(plainNumber(c.Voice.Number), dialled)
+	return plainNumber(c.Identity.Number) == number || (len(dialled) >= minNumberDigits && strings.HasSuffix(plainNumber(c.Voice.Number), dialled))
 }

@@ -36,7 +36,7 @@ func Offers(tx *store.ReadTx, p *registry.Person, text string) (offers []Offer) 
 		if typed.Labels() == 1 {
 			name += "." + tld.Name
 		}
-		if name.Parent() != tld.Name || !seesTLD(p, tld.Name) || isRegistrar && !slices.Contains(registrar.TLDs, tld.Name) || len(offers) == maxOffers {
+		if name.Parent() != tld.Name || !seesTLD(p, tld.Name) || (isRegistrar && !slices.Contains(registrar.TLDs, tld.Name)) || len(offers) == maxOffers {
 			continue
 		}
 		_, notOpen := policy.OpenPhase(tld, tx.Now())

@@ -79,7 +79,7 @@ func (q *Query) Run(ctx context.Context, tx *store.ReadTx) (*Result, error) {
 		q.findDomains(ctx, tx, r)
 		r.Free = append(r.Free, Offers(tx, q.Person, q.Text)...)
 	}
-	if r.SearchedContacts = q.Person.Registrar != "" || q.Reader != nil && len(q.Person.TLDs) == 0 && q.Person.Has(registry.SupportRole); r.SearchedContacts {
+	if r.SearchedContacts = q.Person.Registrar != "" || (q.Reader != nil && len(q.Person.TLDs) == 0 && q.Person.Has(registry.SupportRole)); r.SearchedContacts {
 		if err := q.findContacts(ctx, tx, r); err != nil {
 			return nil, err
 		}
@@ -137,7 +137,7 @@ func keepBest(best []rankedName, name []byte, isAtStart bool) []rankedName {
 		rank += maxTextBytes
 	}
 	at := len(best)
-	for at > 0 && (rank < best[at-1].rank || rank == best[at-1].rank && string(name) < best[at-1].name) {
+	for at > 0 && (rank < best[at-1].rank || (rank == best[at-1].rank && string(name) < best[at-1].name)) {
 		at--
 	}
 	if at == maxDomains {

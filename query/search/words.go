@@ -51,7 +51,7 @@ func (w *words) areIn(texts [][]byte) bool {
 // beginsWord reports whether word occurs in text other than in the middle of a run of ASCII letters
 // and digits. So a word is found anywhere in scripts that put no spaces between names.
 func beginsWord(text, word []byte) bool {
-	isInWord := func(c byte) bool { return c >= 'a' && c <= 'z' || c >= '0' && c <= '9' }
+	isInWord := func(c byte) bool { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') }
 	for from := 0; ; from++ {
 		at := bytes.Index(text[from:], word)
 		if at < 0 {

@@ -137,7 +137,7 @@ func (v *View) seesReason(c *store.Cause) bool {
 		return v.isStaff() && core.SeesSecret(v.tx, v.person.Name, v.person.TLDs, c.SecretCase)
 	}
 	isOwn := fsmpb.ActorKind(c.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR && c.Actor == string(v.person.Registrar)
-	return isOwn || c.SecretCase == "" && fsm.Rules().Describe(core.CauseVerb(c)).Has(core.TellsReason)
+	return isOwn || (c.SecretCase == "" && fsm.Rules().Describe(core.CauseVerb(c)).Has(core.TellsReason))
 }
 
 // isToldOfCase reports whether the version was made by an action of a case whose reason the

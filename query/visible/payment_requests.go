@@ -64,9 +64,9 @@ func (v *View) PaymentRequests(f RequestFilter) (iter.Seq2[string, *registry.Pay
 	}
 	return func(yield func(string, *registry.PaymentRequest) bool) {
 		v.tx.PaymentRequestsAfter(list, f.After, func(cursor string, p *registry.PaymentRequest) bool {
-			isDebt := p.ShowsDebt || p.DebtMinor > 0 && !p.Has(registry.ItemOpen) || p.CustomerNumber == 0 && p.BalanceMinor() < 0
+			isDebt := p.ShowsDebt || (p.DebtMinor > 0 && !p.Has(registry.ItemOpen)) || (p.CustomerNumber == 0 && p.BalanceMinor() < 0)
 			switch {
-			case !v.seesAllTLDs() || v.viewer.ctx.Err() != nil || f.Show == RequestsOverdue && !isDebt && !slices.ContainsFunc(p.Items, hasExpired):
+			case !v.seesAllTLDs() || v.viewer.ctx.Err() != nil || (f.Show == RequestsOverdue && !isDebt && !slices.ContainsFunc(p.Items, hasExpired)):
 				return false
 			case list == store.HeldRequests && len(house.WaitsOf(v.tx, p)) == 0:
 				return true
@@ -74,7 +74,7 @@ func (v *View) PaymentRequests(f RequestFilter) (iter.Seq2[string, *registry.Pay
 				return yield(cursor, p)
 			}
 			s := house.StandingOf(v.tx, p)
-			isLeftOut := len(s.Items) == 0 || f.Show == RequestsOverdue && (s.IsCovered() || !slices.ContainsFunc(s.Items, hasExpired))
+			isLeftOut := len(s.Items) == 0 || (f.Show == RequestsOverdue && (s.IsCovered() || !slices.ContainsFunc(s.Items, hasExpired)))
 			return isLeftOut || yield(cursor, p)
 		})
 	}, nil
@@ -124,7 +124,7 @@ func (v *View) RequestInvoices(p *registry.PaymentRequest) []*store.Invoice {
 // RetailRenewal returns what a direct customer has to buy to keep a name.
 func (v *View) RetailRenewal(name registry.DomainName, years uint32) (item registry.PaymentItem, currency string, err error) {
 	d, found := v.tx.Domain(name)
-	if !found || !v.isStaff() || !v.seesAllTLDs() && !slices.Contains(v.person.TLDs, d.TLD) {
+	if !found || !v.isStaff() || (!v.seesAllTLDs() && !slices.Contains(v.person.TLDs, d.TLD)) {
 		return item, "", &registry.Error{Code: registry.CodeParameterPolicy, Field: "names", Value: string(name), Reason: "the name is not registered"}
 	}
 	tld, _ := v.tx.TLD(d.TLD) // a name has its TLD

@@ -73,7 +73,7 @@ func (v *View) EachProposal(f ProposalFilter, fn func(*Proposal) bool) (next uin
 			return true
 		}
 		read++
-		if p := v.proposalOf(stored); p != nil && !fn(p) || read == f.MaxRead {
+		if p := v.proposalOf(stored); (p != nil && !fn(p)) || read == f.MaxRead {
 			next = stored.Number
 		}
 		return next == 0

@@ -104,7 +104,7 @@ func (v *View) linksInMail(add func(registry.Secret)) {
 func (v *View) transferCodes(about string, add func(registry.Secret)) {
 	addCode := func(s registry.Secret, p *registry.Provenance, code registry.AuthInfo) {
 		// a code expires by registry time
-		if len(code.Hash) == 0 || !code.ExpiresAt.IsZero() && !code.ExpiresAt.After(v.tx.Now()) {
+		if len(code.Hash) == 0 || (!code.ExpiresAt.IsZero() && !code.ExpiresAt.After(v.tx.Now())) {
 			return
 		}
 		s.Registrar = p.Sponsor

@@ -13,7 +13,7 @@ func (v *View) UsedTokensOf(staff string) (used []registry.Secret) {
 	}
 	v.tx.EachLogins(func(l *registry.Logins) {
 		for _, t := range l.APITokens {
-			isTheirs := l.Registrar == "" && l.Name == staff || t.IsCreatedBy(l, "", staff)
+			isTheirs := (l.Registrar == "" && l.Name == staff) || t.IsCreatedBy(l, "", staff)
 			if isTheirs && t.IsInUse(v.tx.LeaderNow()) {
 				used = append(used, registry.Secret{ID: t.SecretID(), Holder: l.Name, Purpose: t.Label})
 			}

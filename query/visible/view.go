@@ -58,7 +58,7 @@ func (v *View) seesAllTLDs() bool { return v.isStaff() && len(v.person.TLDs) == 
 // seesAccount reports whether the viewer sees what a registrar has across all TLDs. An empty id
 // stands for the registry itself.
 func (v *View) seesAccount(id registry.RegistrarID) bool {
-	return v.seesAllTLDs() || id != "" && id == v.person.Registrar
+	return v.seesAllTLDs() || (id != "" && id == v.person.Registrar)
 }
 
 // Reader returns a history.Reader that records the viewer's looks at personal data. The viewer must

@@ -169,7 +169,7 @@ func (v *View) contactWhenAsked(p *registry.PaymentRequest) (then *registry.Cont
 	}
 	versions := 0
 	v.tx.History(p.Customer, func(version *store.Version) bool {
-		if version.Deleted || then != nil && !version.At.Before(p.CreatedAt) {
+		if version.Deleted || (then != nil && !version.At.Before(p.CreatedAt)) {
 			return false
 		}
 		then = version.Contact()

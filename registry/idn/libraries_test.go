@@ -67,7 +67,7 @@ func TestAgainstLibraries(t *testing.T) {
 				t.Fatalf("%+q: %s, the library takes it", u, text)
 			}
 		case got == nil:
-			if err != nil && strings.ContainsAny(u, "\u200c\u200d") || isRightToLeft && !bidirule.ValidString(u) {
+			if (err != nil && strings.ContainsAny(u, "\u200c\u200d")) || (isRightToLeft && !bidirule.ValidString(u)) {
 				t.Fatalf("%+q is taken, the library says %v", u, err)
 			}
 			if accepted++; strings.ContainsAny(u, "\u200c\u200d") {
@@ -85,7 +85,7 @@ func checkEncoding(t *testing.T, u string) {
 	t.Helper()
 	want, err := idna.Punycode.ToASCII(u)
 	got, tooLong := idn.ALabel(u)
-	if err != nil || tooLong == nil && got != want || (tooLong != nil) != (len(want) > 63) {
+	if err != nil || (tooLong == nil && got != want) || (tooLong != nil) != (len(want) > 63) {
 		t.Fatalf("%+q is encoded as %q, %v, want %q", u, got, tooLong, want)
 	}
 	if tooLong != nil {

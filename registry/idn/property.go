@@ -53,11 +53,11 @@ func inContext(runes []rune, i int) bool {
 // non-joiner, which the RFC does not provide for: such names are registered. CheckNonJoiners refuses new ones.
 func joinersFit(runes []rune) bool {
 	for i, r := range runes {
-		if r != zeroWidthJoiner && r != zeroWidthNonJoiner || i > 0 && unicode15.Of(runes[i-1]).CombiningClass == virama {
+		if (r != zeroWidthJoiner && r != zeroWidthNonJoiner) || (i > 0 && unicode15.Of(runes[i-1]).CombiningClass == virama) {
 			continue
 		}
 		before, after := nextJoining(runes, i, -1), nextJoining(runes, i, 1)
-		if r == zeroWidthJoiner || before != unicode15.JoiningDual && before != unicode15.JoiningLeft ||
+		if r == zeroWidthJoiner || (before != unicode15.JoiningDual && before != unicode15.JoiningLeft) ||
 			after == unicode15.JoiningLeft || after == unicode15.JoiningTransparent {
 			return false
 		}

@@ -17,7 +17,7 @@ func MapTyped(text string) string {
 // HasLongLabel reports whether a label of a typed name has more than 63 octets in its ASCII form.
 func HasLongLabel(name string) bool {
 	for label := range strings.SplitSeq(MapTyped(name), ".") {
-		if utf8.RuneCountInString(label) > maxLabelOctets || !unicode15.IsASCII(label) && len(Prefix+encodePunycode(label)) > maxLabelOctets {
+		if utf8.RuneCountInString(label) > maxLabelOctets || (!unicode15.IsASCII(label) && len(Prefix+encodePunycode(label)) > maxLabelOctets) {
 			return true
 		}
 	}

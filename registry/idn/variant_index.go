@@ -135,7 +135,7 @@ func (x *variantIndex) complete(pairs []rewrite) error {
 	for i := 0; i < len(pairs); i++ {
 		next := oriented(x.key(pairs[i].from), x.key(pairs[i].to))
 		switch {
-		case len(pairs) > maxPairsTried || len(x.rewrites) > maxRewrites || next.from != next.to && max(len(next.from), len(next.to)) > maxRewriteBytes:
+		case len(pairs) > maxPairsTried || len(x.rewrites) > maxRewrites || (next.from != next.to && max(len(next.from), len(next.to)) > maxRewriteBytes):
 			return wrong("the variants of sequences are more than %d, or overlap without end, at %s", maxRewrites, codePoints(pairs[i].from))
 		case next.from == next.to:
 			continue

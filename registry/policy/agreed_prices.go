@@ -79,7 +79,7 @@ func checkChangeTakesEffect(old, next *registry.TLD, c *registry.PriceChange, no
 // change of prices for its class overrides them.
 func CheckPremiumTakesEffect(tld *registry.TLD, p *registry.PremiumName, now time.Time) error {
 	c := priceChange(tld, p.Class, now)
-	if c == nil || c.CreatePriceMinor == p.CreatePriceMinor && c.RenewPriceMinor == p.RenewPriceMinor && c.RestorePriceMinor == p.RestorePriceMinor {
+	if c == nil || (c.CreatePriceMinor == p.CreatePriceMinor && c.RenewPriceMinor == p.RenewPriceMinor && c.RestorePriceMinor == p.RestorePriceMinor) {
 		return nil
 	}
 	return &registry.Error{Code: registry.CodeParameterPolicy, Field: "label", Value: p.Label,

@@ -191,7 +191,7 @@ func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
 // somebody who would otherwise get the name.
 func checkNotInCase(names Names, req *NameRequest) error {
 	kept := KeptByCases(names, req.TLD, req.Name)
-	if len(kept) == 0 || req.IsImport && kept[0] != req.Name {
+	if len(kept) == 0 || (req.IsImport && kept[0] != req.Name) {
 		return nil
 	}
 	if !slices.ContainsFunc(kept, names.IsInKnownCase) {

@@ -22,5 +22,5 @@ s9brj9c wgbh1c wgbl6a xkc2al3hye2a xkc2dl3a5ee0h y9a3aq yfro4i67o ygbi2ammx`
 func IsCountryCode(tld registry.DomainName) bool {
 	label := string(tld.AncestorWithLabels(1))
 	encoded, isIDN := strings.CutPrefix(label, idn.Prefix)
-	return len(label) == 2 || isIDN && slices.Contains(strings.Split(strings.ReplaceAll(idnCountryCodes, "\n", " "), " "), encoded)
+	return len(label) == 2 || (isIDN && slices.Contains(strings.Split(strings.ReplaceAll(idnCountryCodes, "\n", " "), " "), encoded))
 }

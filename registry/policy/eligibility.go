@@ -74,7 +74,7 @@ func Violations(contacts Contacts, tld *registry.TLD, d *registry.Domain) []Viol
 	if d.Registrant != "" && hasRegistrantRules(p) {
 		registrant, _ = contacts.Contact(d.Registrant)
 	}
-	if registrant == nil && hasRegistrantRules(p) || d.Registrant == "" && slices.Contains(p.RequiredContacts, roleRegistrant) {
+	if (registrant == nil && hasRegistrantRules(p)) || (d.Registrant == "" && slices.Contains(p.RequiredContacts, roleRegistrant)) {
 		found.add("required_contacts", roleRegistrant, registry.CodeParameterMissing, "registrant", "", "a registrant is required under .%s", tld.Name)
 	}
 	for _, role := range p.RequiredContacts {

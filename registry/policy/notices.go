@@ -9,7 +9,7 @@ const (
 // isNoticeList reports whether the list is sorted, the most days first, and within the bounds.
 func isNoticeList(days []uint32) bool {
 	for i, n := range days {
-		if n < 1 || n > maxNoticeDays || i > 0 && n >= days[i-1] {
+		if n < 1 || n > maxNoticeDays || (i > 0 && n >= days[i-1]) {
 			return false
 		}
 	}

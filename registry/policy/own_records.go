@@ -153,7 +153,7 @@ func checkOwnRecords(tld registry.DomainName, p *registry.TLDPolicy) error {
 }
 
 func ownRecordProblem(tld registry.DomainName, p *registry.TLDPolicy, r registry.OwnRecord) string {
-	if name, err := registry.ParseOwnerName(string(r.Name)); err != nil || name != r.Name || name != tld && !name.IsBelow(tld) {
+	if name, err := registry.ParseOwnerName(string(r.Name)); err != nil || name != r.Name || (name != tld && !name.IsBelow(tld)) {
 		return fmt.Sprintf("the name is .%s or lies below it, in lower case and without a wildcard", tld)
 	}
 	data, err := ParseRecordData(r.Type, r.Data)

@@ -30,7 +30,7 @@ func ParkingTTLSeconds(tld *registry.TLD) uint32 {
 // ChangesParking reports whether parked names get other records by a change of the TLD.
 func ChangesParking(old, next *registry.TLD) bool {
 	return !slices.Equal(old.Policy.Parking.Addresses, next.Policy.Parking.Addresses) ||
-		next.Policy.Parking.IsOn() && ParkingTTLSeconds(old) != ParkingTTLSeconds(next)
+		(next.Policy.Parking.IsOn() && ParkingTTLSeconds(old) != ParkingTTLSeconds(next))
 }
 
 func checkParking(tld registry.DomainName, p *registry.ParkingPolicy) error {

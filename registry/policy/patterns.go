@@ -66,7 +66,7 @@ func (s *patternSet) add(pattern registry.ReservedLabel) {
 		length := min(len(literal), maxAnchorLength)
 		for i := 0; i+length <= len(literal); i++ {
 			other := literal[i : i+length]
-			if length > len(anchor) || length == len(anchor) && len(s.byAnchor[other]) < len(s.byAnchor[anchor]) {
+			if length > len(anchor) || (length == len(anchor) && len(s.byAnchor[other]) < len(s.byAnchor[anchor])) {
 				anchor = other
 			}
 		}

@@ -73,7 +73,7 @@ func checkPromotion(p *registry.Promotion) string {
 		return fmt.Sprintf("names more than %d registrars", MaxPromotionRegistrars)
 	case p.PriceMinor < 0 || money.Of(p.PriceMinor).Greater(money.Of(maxPromotionMinor)):
 		return "has a price that is negative or too high"
-	case p.DiscountPercent > MaxDiscountPercent || p.DiscountPercent != 0 && p.PriceMinor != 0:
+	case p.DiscountPercent > MaxDiscountPercent || (p.DiscountPercent != 0 && p.PriceMinor != 0):
 		return "needs either a price or a discount of 1 to 100 per cent"
 	}
 	for _, id := range p.Registrars {

@@ -57,7 +57,7 @@ func Price(lists Lists, tld *registry.TLD, s Sale) Quote {
 	}
 	for i := range tld.Policy.Promotions {
 		p := &tld.Policy.Promotions[i]
-		if !covers(p, &s) || q.List.IsPremium() && !p.IncludesPremium {
+		if !covers(p, &s) || (q.List.IsPremium() && !p.IncludesPremium) {
 			continue
 		}
 		amount := money.Of(p.PriceMinor).Times(int64(max(1, s.Years)))

@@ -210,7 +210,7 @@ func NeedsTrademarkList(tlds []*registry.TLD, list registry.TrademarkList, usesC
 	for _, tld := range tlds {
 		for i := range tld.Policy.LaunchPhases {
 			switch p := &tld.Policy.LaunchPhases[i]; {
-			case now.Add(listLeadTime).Before(p.StartsAt) || !p.EndsAt.IsZero() && !now.Before(p.EndsAt):
+			case now.Add(listLeadTime).Before(p.StartsAt) || (!p.EndsAt.IsZero() && !now.Before(p.EndsAt)):
 			case p.IsQualifiedLaunch,
 				p.Type == registry.PhaseClaims && list == registry.ClaimsList && (usesClearinghouse || !IsOfCountry(tld.Name)),
 				p.Type == registry.PhaseSunrise && (list == registry.RevokedMarks || list == registry.RevokedSigners) && (usesClearinghouse || p.IsFirstComeSunrise):
@@ -238,7 +238,7 @@ func CheckReplacement(list registry.TrademarkList, s *registry.TrademarkListStat
 	switch {
 	case createdAt.Before(s.CreatedAt) && !s.CreatedAt.After(now): // a date in the future must not keep all later files out
 		reason = fmt.Sprintf("the file is of %s, and the loaded %s of %s", createdAt.Format(time.RFC3339), list.Title(), s.CreatedAt.Format(time.RFC3339))
-	case entries+max(1, had/10) < had || entries == 0 && had > 0:
+	case entries+max(1, had/10) < had || (entries == 0 && had > 0):
 		reason = fmt.Sprintf("the file has %d entries, and the loaded %s has %d", entries, list.Title(), had)
 	default:
 		return nil

@@ -41,7 +41,7 @@ func TestWarnings(t *testing.T) {
 		tld := fine()
 		test.change(&tld.Policy)
 		all := strings.Join(policy.Warnings(tld), "\n")
-		if test.want == "" && all != "" || !strings.Contains(all, test.want) {
+		if (test.want == "" && all != "") || !strings.Contains(all, test.want) {
 			t.Errorf("got %q, want %q", all, test.want)
 		}
 	}

@@ -83,7 +83,7 @@ func isMinor(o types.Object) bool {
 	if function, is := o.Type().(*types.Signature); is && function.Results().Len() > 0 && isMinor(function.Results().At(0)) {
 		return true
 	}
-	return strings.Contains(strings.ToLower(o.Name()), "minor") || o.Name() == "CreditLimit" && o.Pkg().Name() == "registry"
+	return strings.Contains(strings.ToLower(o.Name()), "minor") || (o.Name() == "CreditLimit" && o.Pkg().Name() == "registry")
 }
 
 // named returns what an expression names or calls, also through a sign, a pointer or an index.
@@ -126,9 +126,9 @@ func (p *typedProgram) misusesMinor(node ast.Node) bool {
 	case *ast.AssignStmt:
 		for n, value := range s.Rhs {
 			_, isOneOfSeveral := p.info.TypeOf(value).(*types.Tuple)
-			isCopied := p.holdsMinor(value) || isOneOfSeveral && isMinor(p.named(value))
-			if s.Tok != token.ASSIGN && s.Tok != token.DEFINE && (isCopied || p.holdsMinor(s.Lhs[n])) ||
-				isCopied && !p.holdsMinor(s.Lhs[n]) && types.ExprString(s.Lhs[n]) != "_" {
+			isCopied := p.holdsMinor(value) || (isOneOfSeveral && isMinor(p.named(value)))
+			if (s.Tok != token.ASSIGN && s.Tok != token.DEFINE && (isCopied || p.holdsMinor(s.Lhs[n]))) ||
+				(isCopied && !p.holdsMinor(s.Lhs[n]) && types.ExprString(s.Lhs[n]) != "_") {
 				return true
 			}
 		}
@@ -143,7 +143,7 @@ func (p *typedProgram) misusesArgument(call *ast.CallExpr) bool {
 	if slices.Contains(releasedArithmetic, strings.TrimPrefix(name, "registry.")) {
 		return strings.HasPrefix(name, "registry.") // only the released package itself cannot use money.Amount
 	}
-	if slices.Contains([]string{"new", "append", "cmp.Or", "proto.Int64"}, name) || name == "max" && types.ExprString(call.Args[0]) == "0" {
+	if slices.Contains([]string{"new", "append", "cmp.Or", "proto.Int64"}, name) || (name == "max" && types.ExprString(call.Args[0]) == "0") {
 		return false
 	}
 	function, isFunction := p.info.TypeOf(call.Fun).(*types.Signature)
@@ -164,8 +164,8 @@ func onlyCopies(path string, node ast.Node) bool {
 		return false
 	}
 	name := types.ExprString(call.Fun)
-	return name == "setIf" || strings.HasPrefix(path, "store/") && (name == "uint64" || name == "f.signed") ||
-		slices.Contains([]string{"api/registrars.go", "console/registrar_transfers.go"}, path) && strings.HasPrefix(name, "fmt.S")
+	return name == "setIf" || (strings.HasPrefix(path, "store/") && (name == "uint64" || name == "f.signed")) ||
+		(slices.Contains([]string{"api/registrars.go", "console/registrar_transfers.go"}, path) && strings.HasPrefix(name, "fmt.S"))
 }
 
 // TestStoryAmountsAreNoPlainNumbers guards the int64 fields that the compiler cannot: they are only

@@ -114,7 +114,7 @@ type selection struct {
 }
 
 func (s selection) has(pkg, test string) bool {
-	return (slices.Contains(s.packages, "...") && isInModule(pkg) || slices.Contains(s.packages, pkg)) && s.run.MatchString(test) && !s.skip.MatchString(test)
+	return ((slices.Contains(s.packages, "...") && isInModule(pkg)) || slices.Contains(s.packages, pkg)) && s.run.MatchString(test) && !s.skip.MatchString(test)
 }
 
 // isInModule reports whether the go command finds a package by the pattern ./...

@@ -14,7 +14,7 @@ func TestFrontEndsReadThroughQuery(t *testing.T) {
 	listed := strings.Fields(readPage(t, list))
 	var importers []string
 	for _, s := range sources(t) {
-		if s.test || !within(s.pkg, "console") && !within(s.pkg, "api") || !slices.Contains(s.imports, module+"/store") {
+		if s.test || (!within(s.pkg, "console") && !within(s.pkg, "api")) || !slices.Contains(s.imports, module+"/store") {
 			continue
 		}
 		if importers = append(importers, s.path); !slices.Contains(listed, s.path) {

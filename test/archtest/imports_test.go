@@ -205,7 +205,7 @@ func TestCommandPackagesImportDownwards(t *testing.T) {
 		if s.test || !strings.HasPrefix(s.pkg, "cmd/cadastre/") {
 			return
 		}
-		if rank(s.pkg) < 0 || within(imported, "cmd") && rank(imported) >= rank(s.pkg) {
+		if rank(s.pkg) < 0 || (within(imported, "cmd") && rank(imported) >= rank(s.pkg)) {
 			t.Errorf("%s imports %s against the order of commandPackages; what groups share belongs in cli", s.path, imported)
 		}
 	})

@@ -11,7 +11,7 @@ func TestSkipsAreSaidAloud(t *testing.T) {
 	for _, s := range sources(t) {
 		ast.Inspect(s.file, func(n ast.Node) bool {
 			call, isCall := n.(*ast.CallExpr)
-			if !isCall || !isSkip(call) && !isLog(call) {
+			if !isCall || (!isSkip(call) && !isLog(call)) {
 				return true
 			}
 			var first *ast.BasicLit

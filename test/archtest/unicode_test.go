@@ -23,7 +23,7 @@ func TestNoUnicodeOfTheToolchain(t *testing.T) {
 			continue
 		}
 		for _, name := range s.imports {
-			if slices.ContainsFunc(libraries, func(l string) bool { return name == l || l != "unicode" && within(name, l) }) {
+			if slices.ContainsFunc(libraries, func(l string) bool { return name == l || (l != "unicode" && within(name, l)) }) {
 				t.Errorf("%s imports %s, whose tables change with the toolchain: use registry/idn/unicode15", s.path, name)
 			}
 		}

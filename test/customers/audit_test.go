@@ -96,7 +96,7 @@ func (s *story) readSale(reference string) {
 func (s *story) forgetLostTime() {
 	for _, d := range list[document](s.node, "/invoices", "") {
 		before, isKnown := s.documents[d.Number]
-		s.hold(!isKnown || before.Total == d.Total && before.Tax == d.Tax, "after the restore, %+v has become %+v", before, d)
+		s.hold(!isKnown || (before.Total == d.Total && before.Tax == d.Tax), "after the restore, %+v has become %+v", before, d)
 	}
 	clear(s.documents)
 	clear(s.sold)
@@ -169,7 +169,7 @@ func (s *story) readMovements(p *person) (paid, returned amount) {
 				p.lostMoneyOn, p.newAmountOn, e.isAudited = s.today(), s.today(), e.state == "booked"
 			}
 		}
-		if e.person == p && (e.kind == "payout" || (e.kind == "payment" || e.kind == "card") && e.state == "booked") && !e.isAudited {
+		if e.person == p && (e.kind == "payout" || ((e.kind == "payment" || e.kind == "card") && e.state == "booked")) && !e.isAudited {
 			p.newAmountOn, e.isAudited = s.today(), true
 		}
 	}
@@ -278,7 +278,7 @@ func (s *story) auditWish(p *person, w *wish, i item, open []*request) (isOver b
 	}
 	isOpen := slices.ContainsFunc(open, func(r *request) bool { return r.Reference == w.request })
 	isEarly := i.Operation == "renew" && !isDeleted && w.expiry[i.Name].After(s.today())
-	fallsShort := s.hasBouncedSince(p, w.readOn) || w.usesCredit && hasMoneyBack
+	fallsShort := s.hasBouncedSince(p, w.readOn) || (w.usesCredit && hasMoneyBack)
 	if isBooked && !isOpen && (i.Operation != "renew" || isEarly) && fallsShort {
 		s.excuse(orderEnded, p, w, i)
 		return true

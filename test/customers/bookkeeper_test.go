@@ -59,7 +59,7 @@ func (s *story) readPayments() {
 	}
 	for _, e := range s.bank.entries {
 		found := listed[e.id]
-		if e.state == "bank" || e.kind == "card" && e.state == "booked" && len(found) == 0 {
+		if e.state == "bank" || (e.kind == "card" && e.state == "booked" && len(found) == 0) {
 			continue
 		}
 		s.hold(len(found) == 1 && found[0].Amount == e.total() && found[0].Day.Equal(e.day),

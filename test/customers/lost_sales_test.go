@@ -93,7 +93,7 @@ func (s *story) auditNewInvoice(d document) {
 		}
 		isInTime := d.IssuedOn.Sub(lost.IssuedOn.Time) < lostSaleDays*day
 		hasSameNames := slices.EqualFunc(s.sold[d.Request], lost.items, func(a, b item) bool { return a.Name == b.Name })
-		isRepeated := d.Request == lost.Request || isInTime && hasSameNames && p == s.owners[lost.Request]
+		isRepeated := d.Request == lost.Request || (isInTime && hasSameNames && p == s.owners[lost.Request])
 		s.hold(!isRepeated, "%v has both %s and %s for one sale", p, lost.Number, d.Number)
 	}
 }

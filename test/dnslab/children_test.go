@@ -227,7 +227,7 @@ func TestStoryRealChildren(t *testing.T) {
 		}
 		answer, err := dnslab.Ask(dnslab.Resolver, c.name, dns.TypeSOA)
 		resolves := err == nil && answer.Rcode == dns.RcodeSuccess && len(answer.Answer) > 0 && answer.AuthenticatedData == (c.ds != "")
-		if resolves != (c.resolves == "yes") || !resolves && len(result.Failures()) == 0 {
+		if resolves != (c.resolves == "yes") || (!resolves && len(result.Failures()) == 0) {
 			t.Errorf("%s: unbound answers %v, %v; want %s\n%s", c.name, answer, err, c.resolves, root.Log())
 		}
 	}
@@ -269,7 +269,8 @@ func TestStoryZonemasterAgrees(t *testing.T) {
 			}
 			slices.Sort(messages)
 			t.Logf("%s: prober: %s; Zonemaster: %s", c.name, registry.FaultCodes(results[i].Findings), strings.Join(slices.Compact(messages), ", "))
-			if err != nil || c.zonemaster == "" && (isBroken || len(results[i].Failures()) > 0) || c.zonemaster != "" && (!isNamed || len(results[i].Findings) == 0) {
+			if err != nil || (c.zonemaster == "" && (isBroken || len(results[i].Failures()) > 0)) ||
+				(c.zonemaster != "" && (!isNamed || len(results[i].Findings) == 0)) {
 				t.Errorf("%s: want Zonemaster to report %q: %v\n%s", c.name, c.zonemaster, err, out)
 			}
 		})

@@ -107,7 +107,7 @@ func awaitCertificates(t *testing.T, c *devtest.Cluster, ca *acmetest.Server, si
 					return err
 				case !strings.Contains(a.text, s.text) || a.wasAskedCertificate != s.asksForCertificate:
 					return fmt.Errorf("another service answers: %+v", a)
-				case a.leaf.NotBefore.Before(since) || last != nil && !last.Equal(a.leaf):
+				case a.leaf.NotBefore.Before(since) || (last != nil && !last.Equal(a.leaf)):
 					return fmt.Errorf("%s has the one of %s", address, a.leaf.NotBefore)
 				}
 				last = a.leaf

@@ -100,7 +100,7 @@ func askedServer(ctx context.Context, client *dns.Client, node, name, server str
 		}
 	}
 	isSinkhole := strings.HasSuffix(found, ".sinkhole.test.")
-	if server == "" && found != "" || !strings.HasPrefix(found, server) || isSinkhole != strings.Contains(server, "sinkhole") {
+	if (server == "" && found != "") || !strings.HasPrefix(found, server) || isSinkhole != strings.Contains(server, "sinkhole") {
 		return fmt.Errorf("%s points to %q, want %q", name, found, server)
 	}
 	return nil

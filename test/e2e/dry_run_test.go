@@ -22,7 +22,7 @@ func (s *session) dryRunFirst(args []string, outcome string) {
 	}
 	r := devtest.Run(s.t, s.binary, append(withCluster(args, s.c.Dir), "--dry-run", "--yes", "--json")...)
 	isTrial := strings.Contains(r.Stdout, `"needs_approval"`)
-	if (r.Code != cli.ExitOK) != (outcome == "fails") || isTrial && outcome == "waits" && !strings.Contains(r.Stdout, `"needs_approval": true`) {
+	if (r.Code != cli.ExitOK) != (outcome == "fails") || (isTrial && outcome == "waits" && !strings.Contains(r.Stdout, `"needs_approval": true`)) {
 		s.t.Errorf("the dry run of %q does not foretell %q: exit status %d\n%s%s", args, outcome, r.Code, r.Stdout, r.Stderr)
 	}
 	if strings.Contains(r.Stdout, `"raft_index"`) && verbOf(args) != "domain status" { // which also shows a name

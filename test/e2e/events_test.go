@@ -227,7 +227,7 @@ func TestStoryEventsByRole(t *testing.T) {
 	manager := newFeedClient(t, info, info.People[slices.IndexFunc(info.People, func(p devcluster.Person) bool { return p.Registrar == "registrar-a" && p.Role == "manager" })].Files)
 	expect := func(who *feedClient, want int, method, path, body string, answer any) {
 		t.Helper()
-		if status, err := who.call(node, method, path, body, answer); status != want || want < 300 && err != nil {
+		if status, err := who.call(node, method, path, body, answer); status != want || (want < 300 && err != nil) {
 			t.Errorf("%s %s: status %d, want %d: %v", method, path, status, want, err)
 		}
 	}

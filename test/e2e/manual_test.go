@@ -194,7 +194,7 @@ func showsLinesOf(shown, printed string) bool {
 	lines := strings.Split(printed, "\n")
 	for line := range strings.Lines(shown) {
 		words := strings.Fields(line)
-		if len(words) == 0 || len(words) == 1 && words[0] == "…" {
+		if len(words) == 0 || (len(words) == 1 && words[0] == "…") {
 			continue
 		}
 		for i, word := range words {

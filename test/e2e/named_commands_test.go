@@ -38,7 +38,7 @@ func TestNamedCommands(t *testing.T) {
 			named++
 			words := strings.Fields(found[1])
 			command, rest, err := root.Find(words)
-			if err != nil || command == root || command.HasSubCommands() && len(rest) > 0 && !strings.HasPrefix(rest[0], "-") {
+			if err != nil || command == root || (command.HasSubCommands() && len(rest) > 0 && !strings.HasPrefix(rest[0], "-")) {
 				t.Errorf("%s names the command %q, which is not there", place, found[1])
 				continue
 			}

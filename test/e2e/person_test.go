@@ -61,7 +61,7 @@ func operatePeople(t *testing.T, c *devtest.Cluster) {
 		{kim, "person remove kim", "nobody would be an administrator"},
 	} {
 		code, out := test.who(strings.Fields(test.command)...)
-		if test.refusal == "" && code != cli.ExitOK || test.refusal != "" && (code == cli.ExitOK || !strings.Contains(out, test.refusal)) {
+		if (test.refusal == "" && code != cli.ExitOK) || (test.refusal != "" && (code == cli.ExitOK || !strings.Contains(out, test.refusal))) {
 			t.Errorf("%s: %d %s, want %q", test.command, code, out, test.refusal)
 		}
 	}

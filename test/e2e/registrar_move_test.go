@@ -96,7 +96,7 @@ func changeUntilMoved(t *testing.T, former *eppclient.Client) {
 	lock := &eppxml.DomainAddRem{Statuses: []eppxml.Status{{Value: "clientDeleteProhibited"}}}
 	for i := movedNames - 1; i > 0; i -= 10 {
 		response, err := former.Do(t.Context(), &eppxml.DomainUpdate{Name: movedName(i), Add: lock}, "move-2")
-		if err != nil || response.Code() != 1000 && response.Code() != 2201 {
+		if err != nil || (response.Code() != 1000 && response.Code() != 2201) {
 			t.Errorf("update of %s during the move: %+v, %v", movedName(i), response, err)
 			return
 		}

@@ -288,7 +288,7 @@ func TestStoryWeeklyRehearsal(t *testing.T) {
 		c.Eventually(devtest.RehearsalTimeout, "the status", func() error {
 			out := o.try("n1", "status").Stdout
 			if out == "" || strings.Contains(out, "weekly rehearsal failed") || strings.Contains(out, "on 2028-01-10, by the rehearsal of 2027-12-20: the registrar is out of credit") != isShown ||
-				!isShown && strings.Contains(out, "out of credit") {
+				(!isShown && strings.Contains(out, "out of credit")) {
 				return fmt.Errorf("got\n%s", out)
 			}
 			return nil

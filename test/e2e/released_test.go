@@ -392,7 +392,7 @@ func documentKeys(document reflect.Type, tag, prefix string, within ...reflect.T
 	for i := range document.NumField() {
 		field := document.Field(i)
 		name, _, _ := strings.Cut(field.Tag.Get(tag), ",")
-		if name == "-" || name == "" && !field.Anonymous {
+		if name == "-" || (name == "" && !field.Anonymous) {
 			continue
 		}
 		key, kind := prefix+name, field.Type

@@ -45,7 +45,7 @@ func (r round) has(question string) bool {
 	if strings.HasPrefix(question, "ROWS ") {
 		return r == beforeStart
 	}
-	return r == beforeRaise || r == afterRaise && !strings.HasSuffix(question, " once")
+	return r == beforeRaise || (r == afterRaise && !strings.HasSuffix(question, " once"))
 }
 
 // keptAnswer is what the program of a release has answered.
@@ -238,7 +238,7 @@ func withoutEndedCodes(question string, documents []any) []any {
 			event := item.(map[string]any)
 			data := event["data"].(map[string]any)
 			return strings.HasPrefix(event["id"].(string), "restored-") && data["by"] == "registry" &&
-				(event["type"] == "domain.updated" && isCustomers(data["name"]) || event["type"] == "contact.updated" && isCustomers(data["id"]))
+				((event["type"] == "domain.updated" && isCustomers(data["name"])) || (event["type"] == "contact.updated" && isCustomers(data["id"])))
 		})
 	}
 	return documents

@@ -267,7 +267,7 @@ func (o *offlineCluster) refuseOldProgram(before string) {
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 	defer cancel()
 	out, err := exec.CommandContext(ctx, before, "server", "--config", o.node("n3").Config).CombinedOutput()
-	if err == nil || ctx.Err() != nil || !strings.Contains(string(out), "format version") && !strings.Contains(string(out), "feature level") {
+	if err == nil || ctx.Err() != nil || (!strings.Contains(string(out), "format version") && !strings.Contains(string(out), "feature level")) {
 		o.t.Errorf("the old program on the data of a raised cluster: %v\n%s", err, out)
 	}
 	o.start("n3")

@@ -183,7 +183,7 @@ func (w *writer) create(ctx context.Context, name string, at *int) bool {
 		case err != nil || response.Code() >= 2500:
 			l.set(nil)
 			unknown = true
-		case response.Code() == codeDone || unknown && response.Code() == codeExists:
+		case response.Code() == codeDone || (unknown && response.Code() == codeExists):
 			w.registrar.Acknowledge(name, 0)
 			w.mu.Lock()
 			w.acked = append(w.acked, time.Now())

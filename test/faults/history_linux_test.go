@@ -37,7 +37,7 @@ func TestCheckerOfHistories(t *testing.T) {
 			op(7, 8, verbUpdate, "c", outcomeDone), op(9, 10, verbRead, "b", outcomeDone)}, false},
 	} {
 		_, err := (&history{began: began, operations: append(c.after, created)}).check(nil)
-		if c.isLegal && err != nil || !c.isLegal && !errors.Is(err, errNotLinearizable) {
+		if (c.isLegal && err != nil) || (!c.isLegal && !errors.Is(err, errNotLinearizable)) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -98,7 +98,7 @@ func writesThrough(t *testing.T, h *history, ids ...string) {
 		defer h.mu.Unlock()
 		done := make(map[string]bool)
 		for _, o := range h.operations {
-			done[o.node] = done[o.node] || o.verb != verbRead && o.outcome == outcomeDone && o.sent.After(since)
+			done[o.node] = done[o.node] || (o.verb != verbRead && o.outcome == outcomeDone && o.sent.After(since))
 		}
 		for _, id := range ids {
 			if !done[id] {

@@ -46,7 +46,7 @@ func (l Layout) RoundTrip(a, b string) time.Duration {
 
 func (l Layout) link(a, b string) (Link, bool) {
 	for _, link := range l.Links {
-		if link.A == a && link.B == b || link.A == b && link.B == a {
+		if (link.A == a && link.B == b) || (link.A == b && link.B == a) {
 			return link, true
 		}
 	}

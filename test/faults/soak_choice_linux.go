@@ -66,7 +66,7 @@ func (s *Soak) choose(round int) (*soleFault, []fault) {
 	}
 	isLeftOut := func(name string) bool { return len(chosen) > 0 && !slices.Contains(chosen, flagName(name)) }
 	mixed := slices.DeleteFunc(s.faults(), func(f fault) bool { return isLeftOut(f.name) })
-	sole := slices.DeleteFunc(s.soleFaults(), func(f soleFault) bool { return isLeftOut(f.name) || f.needsUpgrade && s.UpgradeTo != "" })
+	sole := slices.DeleteFunc(s.soleFaults(), func(f soleFault) bool { return isLeftOut(f.name) || (f.needsUpgrade && s.UpgradeTo != "") })
 	if len(mixed) == 0 {
 		return &sole[s.random.IntN(len(sole))], nil
 	}

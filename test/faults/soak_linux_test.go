@@ -15,7 +15,7 @@ func TestSoakPlaysEachChosenFaultFirst(t *testing.T) {
 	must(t, s.CheckFaults())
 	for i, want := range s.Faults {
 		sole, mixed := s.choose(i + 1)
-		if isRight := sole != nil && flagName(sole.name) == want || len(mixed) == 1 && flagName(mixed[0].name) == want; !isRight {
+		if isRight := (sole != nil && flagName(sole.name) == want) || (len(mixed) == 1 && flagName(mixed[0].name) == want); !isRight {
 			t.Errorf("round %d has %v and %v, want %s", i+1, sole, mixed, want)
 		}
 	}

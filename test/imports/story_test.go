@@ -278,7 +278,7 @@ func (s *story) judge(today, status int, report string) (stored state) {
 	if s.takesTurns && s.form == zoneFile {
 		isClean = !s.hasRestoredName()
 	}
-	if (status == 0) != (misfits.Len() == 0) || status != 0 && isClean && (s.isFollowed || today == 0) {
+	if (status == 0) != (misfits.Len() == 0) || (status != 0 && isClean && (s.isFollowed || today == 0)) {
 		s.t.Errorf("day %d: exit status %d with the findings:\n%s", today, status, &misfits)
 	}
 	if stored = s.stored(); s.form != zoneFile {
@@ -335,7 +335,7 @@ func (s *story) judgeZone(today int, report string) {
 		served, all := s.served(), maps.Clone(wanted)
 		maps.Copy(all, served)
 		differing := slices.DeleteFunc(keys(all), func(r string) bool {
-			return wanted[r] == served[r] || (s.form == zoneFile || s.form == sheet) && !s.isFollowed && !owners[strings.Fields(r)[0]]
+			return wanted[r] == served[r] || ((s.form == zoneFile || s.form == sheet) && !s.isFollowed && !owners[strings.Fields(r)[0]])
 		})
 		if !slices.Equal(listed, differing) {
 			return fmt.Errorf("the report lists %q, and the zones differ in %q", listed, differing)

@@ -96,7 +96,7 @@ func (s *story) passTime() bool {
 	s.follow()
 	for _, c := range s.contacts {
 		for i, v := range c.versions {
-			v.person.isCut = v.person.isCut || s.hasRetention && (c.isDeleted || i < len(c.versions)-1)
+			v.person.isCut = v.person.isCut || (s.hasRetention && (c.isDeleted || i < len(c.versions)-1))
 		}
 	}
 	s.tell("time has passed")

@@ -82,7 +82,7 @@ func (s *story) change() bool {
 	s.tell("change", p)
 	pick(s, []func(*person){s.move, s.newAddress, func(p *person) { p.last = s.mark(p) }})(p)
 	for _, c := range s.liveContacts() {
-		if c == first || c.person == p && s.chance(60) {
+		if c == first || (c.person == p && s.chance(60)) {
 			s.update(c, p)
 		}
 	}

@@ -147,7 +147,7 @@ func hasLostValues(c *contact) bool {
 func (s *story) judgeCopy(c *contact) personalCopy {
 	document := s.export(c.roid)
 	for i, v := range c.versions {
-		if v.person.isWhole() || !c.isDeleted && i == len(c.versions)-1 {
+		if v.person.isWhole() || (!c.isDeleted && i == len(c.versions)-1) {
 			s.holdNone(s.lacking(s.markersIn(v.details), s.markersIn(document.Versions)), "spare", "version %d of %v has lost", i+1, c)
 		}
 	}

@@ -156,7 +156,7 @@ func (s *story) leave() bool {
 	}
 	for _, a := range p.applications {
 		// A paid one goes with its contact, or else after 30 days. Those are the machine's days, so here it can outlive the history.
-		if !a.isPaid || s.hasRetention && s.now.Sub(a.at) >= historyDays*day {
+		if !a.isPaid || (s.hasRetention && s.now.Sub(a.at) >= historyDays*day) {
 			r := s.CLI("portal", "erase", a.id, "--reason", "a request", "--yes")
 			s.hold(r.Code == 0 || strings.Contains(r.Stderr, "no such request"), "gone", "%s is not erased: %s", a.id, r.Stderr) // --former may have taken it
 		}

@@ -116,7 +116,7 @@ func (s *story) auditPrivacy() {
 func (s *story) lookUp(node devcluster.Node, path, question string) {
 	s.holdSoon(othersCarryOn, node.ID, func() error {
 		a, err := exchange(s.clients[""], http.MethodGet, "https://"+s.cluster.Address(node.ID)+":8443"+path, http.Header{}, nil)
-		if err != nil || a.status != http.StatusOK && a.status != http.StatusNotFound {
+		if err != nil || (a.status != http.StatusOK && a.status != http.StatusNotFound) {
 			return fmt.Errorf("RDAP %s: %v, %w", path, a, err)
 		}
 		s.judge("", "RDAP "+path, a.body)

@@ -189,7 +189,7 @@ func (s *story) hasHadSinceUpgrade(event string) bool {
 
 // isTimeFor is chance for an event that also comes right after the upgrade.
 func (s *story) isTimeFor(event string, percent int) bool {
-	return s.chance(percent) || s.countsAtUpgrade != nil && !s.hasHadSinceUpgrade(event)
+	return s.chance(percent) || (s.countsAtUpgrade != nil && !s.hasHadSinceUpgrade(event))
 }
 
 // step has a fault begin among the orders of registrars and the bookkeeper. A manual clock waits for every node that answers,

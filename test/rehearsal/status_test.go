@@ -38,7 +38,7 @@ func TestStoryZoneGoesDark(t *testing.T) {
 	})
 	requireFindings(t, report, "2027-03-16 names example", "2027-03-20 purge example")
 	for _, f := range report.Findings {
-		if !strings.Contains(f.Fix, "verified") || f.IsPresent || f.Kind == calendar.KindNames && !strings.Contains(f.Text, "100 of its 120") {
+		if !strings.Contains(f.Fix, "verified") || f.IsPresent || (f.Kind == calendar.KindNames && !strings.Contains(f.Text, "100 of its 120")) {
 			t.Errorf("got %+v", f)
 		}
 	}

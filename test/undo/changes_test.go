@@ -43,7 +43,7 @@ func (s *story) freshDS(a actor) *eppxml.SecDNS {
 // choose returns a random object of the registrar, or of any if that is empty.
 func (s *story) choose(kind, registrar string) *object {
 	return pick(s, slices.DeleteFunc(slices.Clone(s.objects), func(o *object) bool {
-		return o.kind != kind || registrar != "" && o.registrar != registrar || o.mustReturn || o.values["deletion"] != ""
+		return o.kind != kind || (registrar != "" && o.registrar != registrar) || o.mustReturn || o.values["deletion"] != ""
 	})...)
 }
 

@@ -98,7 +98,7 @@ func (s *story) faultOf(o *object, part, got string, l listing) string {
 	isListed, wanted, steps := l.has(o, part) && !o.mustReturn, o.wanted(part), o.steps[part]
 	if part == "name_servers" {
 		for _, name := range strings.Fields(got) {
-			if h := s.hosts[name]; h == nil || name != h.wanted("name") && !isListed && !l.has(h, "name") && (o.mustReturn || !l.has(o, "renamed_host")) {
+			if h := s.hosts[name]; h == nil || (name != h.wanted("name") && !isListed && !l.has(h, "name") && (o.mustReturn || !l.has(o, "renamed_host"))) {
 				return "that is not the name of the host"
 			}
 		}
@@ -112,7 +112,7 @@ func (s *story) faultOf(o *object, part, got string, l listing) string {
 	case got == wanted && got != o.values[part]:
 		s.counts["taken back"]++
 	case got == wanted:
-	case isListed && (got == o.values[part] || part == "ds" && got == "" && isTouched): // unsigned is better than the thief's key
+	case isListed && (got == o.values[part] || (part == "ds" && got == "" && isTouched)): // unsigned is better than the thief's key
 	case isListed && part == "name_servers" && o.isBackBeforeRenames(got):
 	case wanted == o.values[part] && o.isAsThiefLeftIt(part):
 	default:

@@ -37,7 +37,9 @@ func (s *story) keys(z *zone, states ...string) []key {
 			z.known = append(z.known, k)
 		}
 	}
-	return slices.DeleteFunc(keys, func(k key) bool { return k.State == "removed" || len(states) > 0 && !slices.Contains(states, k.State) })
+	return slices.DeleteFunc(keys, func(k key) bool {
+		return k.State == "removed" || (len(states) > 0 && !slices.Contains(states, k.State))
+	})
 }
 
 func (z *zone) roles() []string { return strings.Split(z.layout, "-") }

@@ -230,7 +230,7 @@ func (s *story) addWithheld(wanted map[*zone]records) {
 }
 
 func (z *zone) compare(status zonecheck.Status, served []dns.RR, wanted records) error {
-	if serialOf(served) != status.Serial || !status.HasWholeChain() || status.Waiting > 0 && status.HeldSince == "" && !z.isStuck {
+	if serialOf(served) != status.Serial || !status.HasWholeChain() || (status.Waiting > 0 && status.HeldSince == "" && !z.isStuck) {
 		return fmt.Errorf("serial %d is served, and the status is %+v", serialOf(served), status)
 	}
 	if z.isStuck {
@@ -317,7 +317,7 @@ func (s *story) checkCaches(z *zone) {
 	packed := map[owner][]byte{}
 	for _, rr := range z.served {
 		sig, isSig := rr.(*dns.RRSIG)
-		at := owner{rr.Header().Name, rr.Header().Rrtype == dns.TypeNSEC3 || isSig && sig.TypeCovered == dns.TypeNSEC3}
+		at := owner{rr.Header().Name, rr.Header().Rrtype == dns.TypeNSEC3 || (isSig && sig.TypeCovered == dns.TypeNSEC3)}
 		wire := make([]byte, dns.Len(rr))
 		length, err := dns.PackRR(rr, wire, 0, nil, false)
 		s.require(err)

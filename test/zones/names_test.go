@@ -60,7 +60,7 @@ func (s *story) epp(verb, object, name, body, extension string) (answer []byte, 
 		s.note("%s %s %s %s %.90s: %d", verb, object, name, body, strings.TrimPrefix(extension, "<extension>"), code)
 		s.counts[fmt.Sprint("EPP ", code)]++
 	}
-	if code/100 == 20 && code != 2003 || code >= 2400 {
+	if (code/100 == 20 && code != 2003) || code >= 2400 {
 		s.t.Fatalf("%s %s: %s", verb, name, answer)
 	}
 	return answer, code < 2000

@@ -100,9 +100,9 @@ func (s *story) restoreFrom(b backup) {
 
 // lacksOnlyAnAlgorithm reports whether only resolvers fail that insist on each algorithm. A restore publishes all at once.
 func lacksOnlyAnAlgorithm(f caches.Fault) bool {
-	return f.HasOtherWay || f.IsEntry && slices.ContainsFunc(f.KeySet.Sigs, func(sig *dns.RRSIG) bool {
+	return f.HasOtherWay || (f.IsEntry && slices.ContainsFunc(f.KeySet.Sigs, func(sig *dns.RRSIG) bool {
 		return sig.Algorithm != f.Algorithm && slices.Contains(keyTags(f.Set.RRs), sig.KeyTag)
-	})
+	}))
 }
 
 // replaceData follows docs/reference/restore-by-hand.md: the first node keeps its keys, and the others join it.
@@ -143,7 +143,7 @@ func (s *story) checkRestoredKeys(z *zone, found, wereActive []key) {
 	}
 	var signer key
 	for _, k := range found {
-		if !slices.Contains(z.published.KeyTags(), k.Tag) || k.isEntry() && !signs(k, dns.TypeDNSKEY) {
+		if !slices.Contains(z.published.KeyTags(), k.Tag) || (k.isEntry() && !signs(k, dns.TypeDNSKEY)) {
 			s.t.Fatalf("key %d is not in the restored DNSKEY set, or does not sign it:\n%s", k.Tag, s.MustCLI("key", "list", z.name))
 		}
 		if k.isSigner() && !signer.isAmong(wereActive) {

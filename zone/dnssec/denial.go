@@ -120,7 +120,7 @@ func (b *builder) place(n *node, denial registry.Denial, edits *chainEdits) {
 	key, have := b.placeOf(n, denial)
 	if denial == registry.DenialNSEC3 && b.chains[denial] != nil && !n.glue && n.isEmpty() {
 		// An empty name has a record without types. Where the content is kept, it stays what it was.
-		types, member = []uint16{}, b.isAbove(n.owner) || have && b.req.KeepContent
+		types, member = []uint16{}, b.isAbove(n.owner) || (have && b.req.KeepContent)
 	}
 	if member {
 		edits.types[string(key)], edits.names[string(key)] = types, n.owner

@@ -256,7 +256,7 @@ func (p *planner) published(k *registry.ZoneKey) {
 	skippedSigning := k.SignsAll && policy.IsNewAlgorithm(p.Keys, k.Algorithm)
 	if !p.observed(k, p.inKeySet(k) && (!skippedSigning || isWhole(p.Shown.SignedAs)), "the DNSKEY set with it to be published") ||
 		!p.over(k, p.keySetCached(k), "the DNSKEY set without it to leave caches") ||
-		skippedSigning && !p.over(k, p.recordsCached(k), "sets without its signatures to leave caches") || !p.held(k) {
+		(skippedSigning && !p.over(k, p.recordsCached(k), "sets without its signatures to leave caches")) || !p.held(k) {
 		return
 	}
 	switch {
@@ -317,7 +317,7 @@ func (p *planner) ready(k *registry.ZoneKey) {
 			return
 		}
 	}
-	if !p.held(k) || zsk != nil && !p.held(zsk) || !p.confirmed(k, k) {
+	if !p.held(k) || (zsk != nil && !p.held(zsk)) || !p.confirmed(k, k) {
 		return
 	}
 	p.takeOver(k, newAlgorithm)
@@ -349,7 +349,7 @@ func (p *planner) takeOver(k *registry.ZoneKey, newAlgorithm bool) {
 // replacesLost says whether the key replaces one in an emergency whose private half is gone: what the zone would have to
 // be signed with while it waits.
 func (p *planner) replacesLost(k *registry.ZoneKey) bool {
-	if !k.Emergency || !k.IsSuccessor() || p.Level < registry.LevelEmergencyRollover && k.State != registry.KeyStandby {
+	if !k.Emergency || !k.IsSuccessor() || (p.Level < registry.LevelEmergencyRollover && k.State != registry.KeyStandby) {
 		return false
 	}
 	old := p.replaced(k)

@@ -50,7 +50,7 @@ func BeginRollover(s *RolloverInput, role registry.KeyRole, algorithm uint8, eme
 		// the parent already points to it, or if the old key is lost, no algorithm was asked for
 		// and the parent was offered the successor's algorithm.
 		case !p.isLost(successor) &&
-			(successor.Algorithm == next.Algorithm || isDSSeen(p.gate(successor)) || algorithm == 0 && p.isLost(&k) && p.isOffered(successor.Algorithm)):
+			(successor.Algorithm == next.Algorithm || isDSSeen(p.gate(successor)) || (algorithm == 0 && p.isLost(&k) && p.isOffered(successor.Algorithm))):
 			next.Takes = successor
 			next.Algorithm = successor.Algorithm
 		case isDSSeen(p.gate(successor)) && !p.isLost(&k):
@@ -145,7 +145,7 @@ func (p *planner) isOffered(algorithm uint8) bool {
 			if p.isLost(k) {
 				return false
 			}
-			offered = offered || k.State == registry.KeyReady && k.Role.IsEntryPoint()
+			offered = offered || (k.State == registry.KeyReady && k.Role.IsEntryPoint())
 		}
 	}
 	return offered

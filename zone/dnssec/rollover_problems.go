@@ -72,7 +72,7 @@ func (p *planner) problemOf(k *registry.ZoneKey) (Problem, bool) {
 	switch {
 	case k.AwaitsDSRemoval:
 		return p.oldDSProblem(k)
-	case k.State > registry.KeyActive || k.State == registry.KeyStandby && !k.Rolling:
+	case k.State > registry.KeyActive || (k.State == registry.KeyStandby && !k.Rolling):
 	case p.isAway(k):
 		return p.missingKeyProblem(k), !p.leavesWithOther(k)
 	case !k.DSMissingAt.IsZero() && k.State == registry.KeyActive && !p.Guard.DSGoneAt.IsZero():

@@ -88,7 +88,7 @@ func untilKnown(s *RolloverInput, m Move) []Event {
 // wanting returns a key that waits for the parent to publish its DS record, or nil.
 func wanting(s *RolloverInput) *registry.ZoneKey {
 	for i := range s.Keys {
-		if k := &s.Keys[i]; k.State == registry.KeyReady && k.DSSeenAt.IsZero() || k.State == registry.KeyActive && !k.DSMissingAt.IsZero() {
+		if k := &s.Keys[i]; (k.State == registry.KeyReady && k.DSSeenAt.IsZero()) || (k.State == registry.KeyActive && !k.DSMissingAt.IsZero()) {
 			return k
 		}
 	}

@@ -38,7 +38,7 @@ func (t *Token) clusterMark() string { return fmt.Sprintf("c%.8s", t.cfg.Cluster
 // parseLabel is the reverse of label. isOurs is false for the key of another program or cluster.
 func (t *Token) parseLabel(label string) (k registry.ZoneKey, isOurs bool) {
 	words := strings.Fields(label)
-	if len(words) < 3 || words[0] != "cadastre" || len(words) > 3 && (len(words) != 6 || words[5] != t.clusterMark()) {
+	if len(words) < 3 || words[0] != "cadastre" || (len(words) > 3 && (len(words) != 6 || words[5] != t.clusterMark())) {
 		return k, false
 	}
 	k.TLD, k.ID = registry.DomainName(words[1]), words[2]

@@ -85,7 +85,7 @@ func (k *Keys) Unknown(isKnown func(tld registry.DomainName, id string) bool) ([
 // Exists reports whether the directory or the token has the key, usable or not.
 func (k *Keys) Exists(key *registry.ZoneKey) bool {
 	_, err := os.Stat(k.files.path(key))
-	return !errors.Is(err, fs.ErrNotExist) || k.token != nil && k.token.exists(key)
+	return !errors.Is(err, fs.ErrNotExist) || (k.token != nil && k.token.exists(key))
 }
 
 // Lacks reports whether the directory has no usable copy of the key and the token, if there is one,

@@ -220,7 +220,7 @@ func (c *child) keyWishAt(ctx context.Context, at server) (*keyWish, error) {
 	}
 	w := readKeyWish(c.Name, string(c.Name), answers...)
 	w.zone = z
-	if w.isEmpty() || len(c.DS) == 0 && w.removesAll() {
+	if w.isEmpty() || (len(c.DS) == 0 && w.removesAll()) {
 		return w, nil
 	}
 	signers := c.DS

@@ -317,7 +317,7 @@ func (t *test) compareNetworks() {
 		networks = append(networks, network)
 	}
 	isUnresolved := func(f registry.Finding) bool {
-		return f.Fault == registry.FaultNoAddress || f.Fault == registry.FaultNotTested && !f.Address.IsValid()
+		return f.Fault == registry.FaultNoAddress || (f.Fault == registry.FaultNotTested && !f.Address.IsValid())
 	}
 	if len(networks) > 0 && !slices.ContainsFunc(t.findings, isUnresolved) {
 		t.add(registry.Finding{Fault: registry.FaultOneNetwork, Got: list(networks, netip.Prefix.String)})

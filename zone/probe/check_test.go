@@ -85,11 +85,11 @@ func TestOddAnswers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				result := (&fakeNetwork{answer: c.answer}).client(0).Session(lenientTLD(), registry.Urgent).Test(t.Context(), delegationTo("shop.example", "a.test", "b.test"))
-				if c.want == "" && len(result.Answers) != 2 || (c.want == "") != (len(result.Findings) == 0) {
+				if (c.want == "" && len(result.Answers) != 2) || (c.want == "") != (len(result.Findings) == 0) {
 					t.Errorf("%+v, want %q", result, c.want)
 				}
 				for _, f := range result.Findings {
-					if got := fmt.Sprint(f.Fault, " ", f.Got); !strings.HasPrefix(got, c.want) || f.Server != "b.test" && result.IsComplete() {
+					if got := fmt.Sprint(f.Fault, " ", f.Got); !strings.HasPrefix(got, c.want) || (f.Server != "b.test" && result.IsComplete()) {
 						t.Errorf("%v, want %q at b.test", f, c.want)
 					}
 				}

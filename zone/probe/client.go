@@ -126,7 +126,7 @@ func (s *Session) Resolve(ctx context.Context, name string, rrtype uint16) (*dns
 		return answer, err
 	}
 	answer, err := resolve(name, rrtype)
-	if IsLocal(err) || err == nil && (answer.Rcode == dns.RcodeSuccess || answer.Rcode == dns.RcodeNameError) {
+	if IsLocal(err) || (err == nil && (answer.Rcode == dns.RcodeSuccess || answer.Rcode == dns.RcodeNameError)) {
 		return answer, err
 	}
 	// A resolver that works can resolve the root. If it can, the failure lies with the name.

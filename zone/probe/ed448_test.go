@@ -20,7 +20,7 @@ func TestEd448(t *testing.T) {
 		"shop.example. 60 SOA ns1.operator.net. h.shop.example. 8 14400 3600 604800 60": registry.FaultBadSignature,
 	} {
 		found := keys.Verify(&dns.Msg{Answer: records(soa, signature)}, "shop.example", dns.TypeSOA, time.Date(2026, 6, 1, 0, 0, 0, 0, time.UTC))
-		if (found == nil) != (want == 0) || found != nil && found.Fault != want {
+		if (found == nil) != (want == 0) || (found != nil && found.Fault != want) {
 			t.Errorf("%s: %v, want fault %d", soa, found, want)
 		}
 	}

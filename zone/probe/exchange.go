@@ -162,10 +162,10 @@ func exchangeTCP(conn net.Conn, query *dns.Msg, deadline time.Time) (*dns.Msg, e
 // refusal may lack the question.
 func parseAnswer(query *dns.Msg, message []byte) (*dns.Msg, error) {
 	answer := new(dns.Msg)
-	if err := answer.Unpack(message); err != nil && !answer.Truncated || !answer.Response || answer.Id != query.Id {
+	if err := answer.Unpack(message); (err != nil && !answer.Truncated) || !answer.Response || answer.Id != query.Id {
 		return nil, errMalformed
 	}
-	if len(answer.Question) == 0 && (answer.Truncated || answer.Rcode != dns.RcodeSuccess && answer.Rcode != dns.RcodeNameError) {
+	if len(answer.Question) == 0 && (answer.Truncated || (answer.Rcode != dns.RcodeSuccess && answer.Rcode != dns.RcodeNameError)) {
 		return answer, nil
 	}
 	asked := query.Question[0]

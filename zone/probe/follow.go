@@ -40,7 +40,7 @@ func (f *Follower) Plan(tx *store.ReadTx, v *Visit) func(context.Context) {
 	sponsor, _ := tx.Registrar(v.Domain.Sponsor)
 	followsDS := policy.CheckFollowDS(v.TLD, sponsor, v.Domain) == nil
 	followsServers := policy.CheckFollowServers(tx.FeatureLevel(), v.TLD, sponsor, v.Domain) == nil
-	if !followsDS && !followsServers || core.CheckMayFollowNow(tx, v.Domain) != nil {
+	if (!followsDS && !followsServers) || core.CheckMayFollowNow(tx, v.Domain) != nil {
 		return nil
 	}
 	c := &child{Session: f.Client.Session(v.TLD, registry.Routine), Delegation: zone.DelegationOf(tx, v.Domain)}

@@ -68,10 +68,10 @@ func (h *health) Plan(tx *store.ReadTx, visit *Visit) func(context.Context) {
 	_, isSuspect := h.suspects[v.Domain.Name]
 	h.mu.Unlock()
 	switch isTested := v.TLD.Policy.Automation.Checks && v.Domain.IsTestable(); {
-	case isTested && (v.IsWeekly || v.record != nil || isSuspect && !v.IsRequested):
+	case isTested && (v.IsWeekly || v.record != nil || (isSuspect && !v.IsRequested)):
 		v.delegation = zone.DelegationOf(tx, v.Domain)
 		return func(ctx context.Context) { h.test(ctx, v) }
-	case v.record != nil || !isSuspect && v.wasTold && v.mayTell:
+	case v.record != nil || (!isSuspect && v.wasTold && v.mayTell):
 		return func(ctx context.Context) { h.clear(ctx, v) }
 	default:
 		return nil
@@ -143,7 +143,7 @@ func (h *health) judge(ctx context.Context, v *healthVisit, urgency registry.Urg
 		confirmed := slices.DeleteFunc(slices.Clone(failures), func(f registry.Finding) bool {
 			// Resolvers in two places may be given different addresses of one server.
 			return !slices.ContainsFunc(second.Findings, func(other registry.Finding) bool {
-				return other.SameAs(f) || other.Fault == f.Fault && other.Server == f.Server && !answeredAt(second, f)
+				return other.SameAs(f) || (other.Fault == f.Fault && other.Server == f.Server && !answeredAt(second, f))
 			})
 		})
 		if len(confirmed) > 0 || second.IsComplete() {
@@ -161,7 +161,7 @@ func answeredAt(test *registry.DelegationTest, f registry.Finding) bool {
 // clear drops the suspect and the records of a delegation that works or is no longer tested.
 func (h *health) clear(ctx context.Context, v *healthVisit) {
 	h.forget(v.Domain.Name)
-	if v.record != nil || v.wasTold && v.mayTell {
+	if v.record != nil || (v.wasTold && v.mayTell) {
 		h.report(ctx, v, &fsmpb.DelegationReport{Nodes: []string{h.NodeID}})
 	}
 }

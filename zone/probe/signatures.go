@@ -42,7 +42,7 @@ func TrustKeys(name registry.DomainName, answer *dns.Msg, ds []registry.Delegati
 	}
 	entries := slices.DeleteFunc(slices.Clone(keys), func(key *dns.DNSKEY) bool { return !isNamedBy(key, ds) })
 	finding := entries.verify(records, signatures, now)
-	if len(entries) == 0 || len(signatures) > 0 && !slices.ContainsFunc(signatures, entries.has) {
+	if len(entries) == 0 || (len(signatures) > 0 && !slices.ContainsFunc(signatures, entries.has)) {
 		return nil, []registry.Finding{{Fault: registry.FaultDSMismatch, Got: list(keys, tagOf), Want: dsTags}}
 	}
 	var findings []registry.Finding
@@ -73,7 +73,7 @@ func isNamedBy(key *dns.DNSKEY, ds []registry.DelegationSigner) bool {
 	})
 	tag := key.KeyTag()
 	return slices.ContainsFunc(ds, func(d registry.DelegationSigner) bool {
-		if d.KeyTag != tag || d.Algorithm != key.Algorithm || d.DigestType == dns.SHA1 && hasBetter {
+		if d.KeyTag != tag || d.Algorithm != key.Algorithm || (d.DigestType == dns.SHA1 && hasBetter) {
 			return false
 		}
 		digest := key.ToDS(d.DigestType)

@@ -63,7 +63,7 @@ func compute(ctx context.Context, tx *store.ReadTx, tld *registry.TLD, keys *dns
 		c.dirty(sweeps)
 		c.repair(sweeps)
 	}
-	c.request.Apex = c.request.Apex || current.Beyond != 0 && current.Publications > 0
+	c.request.Apex = c.request.Apex || (current.Beyond != 0 && current.Publications > 0)
 	future := sweeps.future[tld.Name].advance(c, &sweeps.bounds)
 	c.resign(sweeps)
 	if publication, err = c.build(ctx, sweeps.budget); err != nil {
@@ -73,7 +73,7 @@ func compute(ctx context.Context, tx *store.ReadTx, tld *registry.TLD, keys *dns
 		sweeps.backlogs[tld.Name] = *c.backlog
 	}
 	sweeps.future[tld.Name] = future
-	return publication, sweeps.of[tld.Name] != nil && !c.waits || c.backlog != nil || future.isOpen, nil
+	return publication, (sweeps.of[tld.Name] != nil && !c.waits) || c.backlog != nil || future.isOpen, nil
 }
 
 // build signs and checks what is requested, and returns nil if that changes nothing.

@@ -50,5 +50,5 @@ func (g *gaps) add(next gap) {
 }
 
 func isWithin(inner, outer *gap) bool {
-	return bytes.Compare(inner.low, outer.low) >= 0 && (outer.high == nil || inner.high != nil && bytes.Compare(inner.high, outer.high) <= 0)
+	return bytes.Compare(inner.low, outer.low) >= 0 && (outer.high == nil || (inner.high != nil && bytes.Compare(inner.high, outer.high) <= 0))
 }

@@ -33,7 +33,7 @@ func needed(zone *dnssec.RolloverInput) []keyNeed {
 func firstKeys(zone *dnssec.RolloverInput) (needs []keyNeed) {
 	algorithm := policy.ZoneAlgorithm(zone.TLD)
 	for i := range zone.Keys {
-		if k := &zone.Keys[i]; isLive(k) && k.Replaces == "" || k.State == registry.KeyActive {
+		if k := &zone.Keys[i]; (isLive(k) && k.Replaces == "") || k.State == registry.KeyActive {
 			algorithm = k.Algorithm // keys of a zone are of one algorithm
 		}
 	}
@@ -47,7 +47,7 @@ func firstKeys(zone *dnssec.RolloverInput) (needs []keyNeed) {
 
 // isLive reports whether the key is in use or on its way there.
 func isLive(k *registry.ZoneKey) bool {
-	return k.State == registry.KeyActive || k.State < registry.KeyActive && k.Rolling
+	return k.State == registry.KeyActive || (k.State < registry.KeyActive && k.Rolling)
 }
 
 // companions lists the keys that still have to be made for a change of algorithm, which needs a
@@ -88,5 +88,5 @@ func agedZSKs(zone *dnssec.RolloverInput) (needs []keyNeed) {
 
 // rolls reports whether the key is on its way into use or out of it.
 func rolls(k *registry.ZoneKey) bool {
-	return k.Rolling && k.State < registry.KeyActive || k.State == registry.KeyRetiring || k.State == registry.KeyWithdrawn
+	return (k.Rolling && k.State < registry.KeyActive) || k.State == registry.KeyRetiring || k.State == registry.KeyWithdrawn
 }

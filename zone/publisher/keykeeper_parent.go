@@ -40,7 +40,7 @@ func (a *parentAnswer) isOlder(span time.Duration, now time.Time) bool {
 
 // asksParent reports whether the parent can be asked.
 func (k *Keeper) asksParent(zone *dnssec.RolloverInput) bool {
-	return zone.Parent != "" || zone.TLD.Policy.Signing.ParentServer != "" && k.ParentTags != nil
+	return zone.Parent != "" || (zone.TLD.Policy.Signing.ParentServer != "" && k.ParentTags != nil)
 }
 
 // readParent reads the DS set from the parent's zone, if this registry serves that zone too.
@@ -118,13 +118,13 @@ func (k *Keeper) recordParent(ctx context.Context, zone *dnssec.RolloverInput, s
 		switch {
 		case key.AwaitsDSRemoval && !isSeen:
 			err = k.proposeForKeys(ctx, &fsmpb.Command{Body: missing})
-		case !key.Role.IsEntryPoint() || key.State != registry.KeyReady && key.State != registry.KeyActive:
+		case !key.Role.IsEntryPoint() || (key.State != registry.KeyReady && key.State != registry.KeyActive):
 			continue
 		case isSeen && key.Emergency && key.IsSuccessor() && slices.Contains(seen, key.Replaces):
 			// the key would take over at once, while caches have only the old DS record, so an
 			// operator says when
 			continue
-		case isSeen && (key.DSSeenAt.IsZero() || isGone && zone.Level >= registry.LevelDSMissing):
+		case isSeen && (key.DSSeenAt.IsZero() || (isGone && zone.Level >= registry.LevelDSMissing)):
 			if keepsAlgorithm(zone.Keys, key.ID, seen) {
 				continue
 			}

@@ -39,7 +39,7 @@ func (n *signingNode) unlisted(t *testing.T) (all, bogus []string) {
 		for _, other := range rrs {
 			if link, ok := other.(*dns.NSEC3); ok {
 				link.NextDomain = strings.ToUpper(link.NextDomain)
-				matches, isOptedOut = matches || link.Match(name), isOptedOut || link.Flags == 1 && link.Cover(name)
+				matches, isOptedOut = matches || link.Match(name), isOptedOut || (link.Flags == 1 && link.Cover(name))
 			}
 		}
 		if !matches {

@@ -104,7 +104,7 @@ func (s *schedule) look(ctx context.Context, dirty <-chan struct{}) (isSearch bo
 	picks := func(tld registry.DomainName) bool {
 		_, isUnderWay := s.underWay[tld]
 		_, comesLater := s.followUps[tld]
-		return due[tld] || isSearch && !isUnderWay && !comesLater
+		return due[tld] || (isSearch && !isUnderWay && !comesLater)
 	}
 	s.warn(ctx, s.prepare(ctx, picks, func(next *step) { s.begin(ctx, next, now) }))
 	return isSearch

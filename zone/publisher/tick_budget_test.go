@@ -69,7 +69,7 @@ func TestTicksYieldToRegistrars(t *testing.T) {
 				if each := time.Since(began) / steps; err != nil || each < c.least || each > c.most {
 					t.Errorf("a step took %v, want %v to %v: %v", each, c.least, c.most, err)
 				}
-				if c.isDivided && task.lastWork > 4*ms || !c.isDivided && task.lastWork != 8*ms {
+				if (c.isDivided && task.lastWork > 4*ms) || (!c.isDivided && task.lastWork != 8*ms) {
 					t.Errorf("the last entry had %v of work", task.lastWork)
 				}
 			})

@@ -82,7 +82,7 @@ func (w *trial) pass(t *testing.T, hours int) {
 			t.Fatal(err)
 		}
 		settled := w.pub.Settle(t.Context()) == nil // else an alarm says why
-		if !moved && settled || !moved && len(w.alarms.List()) > 0 {
+		if (!moved && settled) || (!moved && len(w.alarms.List()) > 0) {
 			break
 		}
 	}

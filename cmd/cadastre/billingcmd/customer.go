@@ -25,7 +25,7 @@ func newCustomerCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			request.Number = strings.Join(args, "")
-			if _, err := strconv.ParseUint(request.GetNumber(), 10, 64); (err == nil) == (request.GetContact() != "") || err != nil && len(args) > 0 {
+			if _, err := strconv.ParseUint(request.GetNumber(), 10, 64); (err == nil) == (request.GetContact() != "") || (err != nil && len(args) > 0) {
 				return &cli.UsageError{Reason: "give either the number of a customer, or --contact and the id of a contact"}
 			}
 			return withClient(cmd, flags, func(ctx context.Context, client *cli.Client) error {

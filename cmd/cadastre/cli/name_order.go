@@ -48,7 +48,7 @@ func (a *App) WithSortFlag(cmd *cobra.Command) *cobra.Command {
 }
 
 func (a *App) sortsAsWritten() bool {
-	return a.nameOrder == orderWritten || a.nameOrder == "" && !a.JSON && a.showsWrittenNames()
+	return a.nameOrder == orderWritten || (a.nameOrder == "" && !a.JSON && a.showsWrittenNames())
 }
 
 // localAlphabet follows the same variables as sort(1).
@@ -86,7 +86,7 @@ func (p *sortedRows) Row(cells []string) error {
 	if len(p.held) > maxSortedRows {
 		return fmt.Errorf("--sort written takes at most %d rows: add a filter, or leave it out", maxSortedRows)
 	}
-	if p.isTooLong = p.isTooLong || p.app.nameOrder == "" && len(p.held) > maxSortedUnasked; p.isTooLong {
+	if p.isTooLong = p.isTooLong || (p.app.nameOrder == "" && len(p.held) > maxSortedUnasked); p.isTooLong {
 		return p.release()
 	}
 	return nil

@@ -159,7 +159,7 @@ func besides(known, listen string) string {
 	if err != nil {
 		return ""
 	}
-	if ip, err := netip.ParseAddr(host); host == "" || err == nil && ip.IsUnspecified() {
+	if ip, err := netip.ParseAddr(host); host == "" || (err == nil && ip.IsUnspecified()) {
 		host, _, _ = net.SplitHostPort(known) // the node has already been called at this address
 	}
 	return net.JoinHostPort(host, port)
@@ -282,7 +282,7 @@ func checkServer(zone servedZone, name, address, network string) doctorCheck {
 // between the nodes and that server has serials of its own.
 func (z servedZone) checkSerial(ctx context.Context, name, address string, answer *dns.Msg) []health.Finding {
 	held, isSigned := serialOf(answer, z.name)
-	if z.serial == nil || isSigned && !z.isSigned || int32(held-*z.serial) >= 0 { // RFC 1982
+	if z.serial == nil || (isSigned && !z.isSigned) || int32(held-*z.serial) >= 0 { // RFC 1982
 		return nil
 	}
 	for range serialPatience / serialPoll {

@@ -40,7 +40,7 @@ func newParentCheck(tld *clusterpb.TLD, keys []*clusterpb.ZoneKey, scope cli.DNS
 	}
 	for _, k := range keys {
 		state := registry.KeyState(k.GetState())
-		signsKeySet := state == registry.KeyActive || len(k.GetHeldBy()) > 0 && (&registry.ZoneKey{State: state}).InDNSKEYSet()
+		signsKeySet := state == registry.KeyActive || (len(k.GetHeldBy()) > 0 && (&registry.ZoneKey{State: state}).InDNSKEYSet())
 		record, _ := dns.NewRR(k.GetDnskey()) // a node has written it
 		if key, ok := record.(*dns.DNSKEY); ok && signsKeySet && k.GetDs() != "" {
 			child.Keys = append(child.Keys, key)

@@ -36,7 +36,7 @@ func TestCheckupsOfNodesAndServers(t *testing.T) {
 		"a node that is down, besides": {checkGossip(&clusterpb.Member{Id: "n1"}), ""},
 	} {
 		got := c.check(context.Background())
-		if (got == nil) != (c.want == "") || got != nil && !strings.Contains(got[0].Text, c.want) {
+		if (got == nil) != (c.want == "") || (got != nil && !strings.Contains(got[0].Text, c.want)) {
 			t.Errorf("%s: %+v, want %q", name, got, c.want)
 		}
 	}

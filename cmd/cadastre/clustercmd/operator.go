@@ -41,7 +41,7 @@ certificate issued afterwards is accepted. Revoking all also removes the address
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			fingerprint, err := hex.DecodeString(strings.ReplaceAll(sum, ":", ""))
-			if err != nil || len(fingerprint) != 0 && len(fingerprint) != 32 {
+			if err != nil || (len(fingerprint) != 0 && len(fingerprint) != 32) {
 				return &cli.UsageError{Reason: fmt.Sprintf("--sha256 %q: want the 64 hexadecimal digits of a fingerprint", sum)}
 			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {

@@ -125,7 +125,7 @@ func (s *manySender) try(ctx context.Context, item manyItem) (manyResult, error)
 		expires = s.command.expires
 	}
 	isRenewal := s.command.verb == "renew"
-	if isSent && s.command.verb != "update" || isRenewal && expires.IsZero() {
+	if (isSent && s.command.verb != "update") || (isRenewal && expires.IsZero()) {
 		now, err := s.look(ctx, item.name)
 		switch {
 		case err != nil:
@@ -215,7 +215,7 @@ func isForLater(code int) bool { return code == 2400 || code == 2500 || code == 
 // the registrar, because retries could lock the registrar out.
 func (s *manySender) loginError(err error) error {
 	refused, isRefused := errors.AsType[*eppclient.RefusedError](err)
-	if isRefused && isForLater(refused.Response.Code()) || !isRefused && s.hasStarted {
+	if (isRefused && isForLater(refused.Response.Code())) || (!isRefused && s.hasStarted) {
 		return &errTryLater{err}
 	}
 	return err

@@ -49,7 +49,7 @@ func readManyResults(path, done string) (*manyResults, error) {
 		return r, nil
 	}
 	content, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) || err == nil && len(content) == 0 {
+	if errors.Is(err, fs.ErrNotExist) || (err == nil && len(content) == 0) {
 		return r, nil
 	}
 	if err != nil {

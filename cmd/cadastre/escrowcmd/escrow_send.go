@@ -76,12 +76,12 @@ func awaitDeposits(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, send *f
 			return fmt.Errorf("the request was accepted, but its outcome is not known (cadastre escrow status %s): %w", send.GetTld(), err)
 		}
 		recipients = slices.DeleteFunc(recipients, func(r escrowRecipient) bool {
-			return len(r.Deposits) == 0 || send.GetTo() != "" && r.To != send.GetTo()
+			return len(r.Deposits) == 0 || (send.GetTo() != "" && r.To != send.GetTo())
 		})
 		isOpen := slices.ContainsFunc(recipients, func(r escrowRecipient) bool { return r.Deposits[0].Open })
 		isInProgress := slices.ContainsFunc(recipients, func(r escrowRecipient) bool {
 			d := &r.Deposits[0]
-			return d.Open && d.Failures == 0 || d.State == "sending"
+			return (d.Open && d.Failures == 0) || d.State == "sending"
 		})
 		var outcome error
 		switch {

@@ -85,7 +85,7 @@ func readNodeFile(a *cli.App, path string) (*nodeFile, error) {
 	f := &nodeFile{}
 	decoder := json.NewDecoder(textfile.Reader(textfile.Limit(input, maxNodeFileBytes)))
 	decoder.DisallowUnknownFields()
-	if err = decoder.Decode(f); err == nil && (f.ClusterID == "" || f.Node == "" || !f.Address.IsValid() || f.Token != "" && len(f.Peers) == 0) {
+	if err = decoder.Decode(f); err == nil && (f.ClusterID == "" || f.Node == "" || !f.Address.IsValid() || (f.Token != "" && len(f.Peers) == 0)) {
 		err = errors.New("a part is missing")
 	}
 	names := slices.Collect(maps.Keys(f.Attachments))

@@ -62,7 +62,7 @@ func (r *rebuild) look(ctx context.Context) (*rebuildFindings, error) {
 			found.add(r.cfg.NodeID, m)
 		}
 		elected := found.leader != "" && found.leader != r.cfg.NodeID
-		if elected || found.votes && found.voters == 0 || time.Now().After(deadline) {
+		if elected || (found.votes && found.voters == 0) || time.Now().After(deadline) {
 			return found, nil
 		}
 		if err := pause.For(ctx, rebuildPoll); err != nil {

@@ -24,7 +24,7 @@ func TestRebuildRefusals(t *testing.T) {
 		{"nobody to fetch from", rebuildFindings{leader: "n1"}, "no other node answers"},
 	} {
 		err := test.found.refuse("n9")
-		if test.want == "" && err != nil || test.want != "" && (err == nil || !strings.Contains(err.Error(), test.want)) {
+		if (test.want == "" && err != nil) || (test.want != "" && (err == nil || !strings.Contains(err.Error(), test.want))) {
 			t.Errorf("%s: %v", test.name, err)
 		}
 	}

@@ -63,7 +63,7 @@ undone, not even by restoring a backup.`,
 // textToErase finds a note by its number, or a version by its svTRID, in the history of a name.
 func textToErase(versions []jsondoc.Version, name, which string) (*fsmpb.TextErase, *jsondoc.Version, error) {
 	at := slices.IndexFunc(versions, func(v jsondoc.Version) bool {
-		return v.Note != 0 && strconv.FormatUint(v.Note, 10) == which || v.ROID != "" && v.SvTRID == which
+		return (v.Note != 0 && strconv.FormatUint(v.Note, 10) == which) || (v.ROID != "" && v.SvTRID == which)
 	})
 	if at < 0 {
 		return nil, nil, fmt.Errorf("%s is neither the number of a note about %s nor the svTRID of one of its changes; see: cadastre history %[2]s", which, name)

@@ -123,7 +123,7 @@ func (p *openingPlan) checkRow(ctx context.Context, cells []string, line int) (*
 	switch isBooked, err := p.isBooked(ctx, o); {
 	case err != nil:
 		return nil, err
-	case isBooked || o.balanceMinor == 0 && (r.GetWasOpened() || !isDisabled(r)): // zero leaves no row in the ledger
+	case isBooked || (o.balanceMinor == 0 && (r.GetWasOpened() || !isDisabled(r))): // zero leaves no row in the ledger
 		p.noteSkipped(r, cells[2:], line)
 		return o, nil
 	case r.GetWasOpened() && isDisabled(r):

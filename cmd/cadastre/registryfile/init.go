@@ -157,7 +157,7 @@ func (w *answers) complete(a *cli.App, canAsk bool) error {
 		proposal, isSettled := q.propose()
 		switch {
 		case *q.answer != "" && !canAsk:
-		case *q.answer == "" && (isSettled || !canAsk && proposal != ""):
+		case *q.answer == "" && (isSettled || (!canAsk && proposal != "")):
 			*q.answer = proposal
 			if proposal != "" {
 				a.Printf("Proposed %s: %s (to be changed in the file, or with --%s)\n", strings.ReplaceAll(q.flag, "-", " "), proposal, q.flag)

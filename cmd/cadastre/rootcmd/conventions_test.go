@@ -62,10 +62,10 @@ func TestEveryFileFlagReadsStandardInput(t *testing.T) {
 	for path, cmd := range commandsByPath() {
 		for _, name := range []string{"file", "names"} {
 			flag := cmd.Flag(name)
-			if flag == nil || path == "rehearse" && name == "names" { // it writes that file
+			if flag == nil || (path == "rehearse" && name == "names") { // it writes that file
 				continue
 			}
-			if name == "file" && flag.Shorthand != "f" || !strings.Contains(flag.Usage, "standard input") {
+			if (name == "file" && flag.Shorthand != "f") || !strings.Contains(flag.Usage, "standard input") {
 				t.Errorf("%q: --file must also be -f, and the help of --%s must mention standard input", path, name)
 			}
 			args := append(strings.Fields(path+" "+needs[path]), "--"+name, "-")

@@ -8,7 +8,7 @@ import (
 func TestEveryListTakesCSV(t *testing.T) {
 	all := commandsByPath()
 	for path, cmd := range all {
-		isList := cmd.Name() == "list" || strings.HasPrefix(cmd.Short, "List ") && !cmd.HasSubCommands()
+		isList := cmd.Name() == "list" || (strings.HasPrefix(cmd.Short, "List ") && !cmd.HasSubCommands())
 		if isList && cmd.Flag("csv") == nil {
 			t.Errorf("%q lacks --csv: print with PrintList, and add it to otherLists", path)
 		}

@@ -89,7 +89,7 @@ func readProposals(ctx context.Context, client *cli.Client, all bool) ([]jsondoc
 		}
 		for _, p := range page.GetProposals() {
 			// A node of an earlier release does not filter.
-			if state := registry.ProposalState(p.GetState()); all || state != registry.ProposalApproved && state != registry.ProposalRefused {
+			if state := registry.ProposalState(p.GetState()); all || (state != registry.ProposalApproved && state != registry.ProposalRefused) {
 				documents = append(documents, jsondoc.ProposalOf(p))
 			}
 		}

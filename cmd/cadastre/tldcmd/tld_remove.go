@@ -34,7 +34,7 @@ ledger, invoices and contacts stay. See docs/migration/leave.md.`,
 			if err != nil {
 				return err
 			}
-			if withNames != (len(deposit) > 0) || keyFile != "" && !withNames {
+			if withNames != (len(deposit) > 0) || (keyFile != "" && !withNames) {
 				return &cli.UsageError{Reason: "--with-names and --deposit need each other, and --pgp-key needs both"}
 			}
 			remove := &fsmpb.TLDRemove{Tld: name}

@@ -183,7 +183,7 @@ func newTMCHDecideCommand(a *cli.App, flags *cli.ConnFlags, dismisses bool) *cob
 		cmd.Example = "  cadastre tmch dismiss --tld example shop.example --reason 'settled with the clearinghouse'"
 	}
 	cmd.RunE = func(cmd *cobra.Command, names []string) (err error) {
-		if decision.GetTld() == "" || dismisses && reason == "" {
+		if decision.GetTld() == "" || (dismisses && reason == "") {
 			return &cli.UsageError{Reason: "--tld is required, and dismiss also needs --reason"}
 		}
 		if decision.Tld, err = cli.ParseName(decision.GetTld()); err != nil {

@@ -106,7 +106,7 @@ func (s *sheet) shape(line string) (runs []shaping.Output) {
 	// reverse each stretch of runs that goes against the line's direction
 	for from := 0; from < len(runs); from++ {
 		to := from
-		for to < len(runs) && (runs[to].Direction.Progression() != in.Direction.Progression() || to > from && isNumberWithin(&in, &runs[to])) {
+		for to < len(runs) && (runs[to].Direction.Progression() != in.Direction.Progression() || (to > from && isNumberWithin(&in, &runs[to]))) {
 			to++
 		}
 		slices.Reverse(runs[from:to])

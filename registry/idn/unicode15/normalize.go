@@ -117,7 +117,7 @@ func compose(runes []rune) []rune {
 	starter, last := -1, uint8(0) // the place of the last starter in out, and the class of what came last
 	for _, r := range runes {
 		class := Of(r).CombiningClass
-		if starter >= 0 && (last < class || last == 0 && starter == len(out)-1) {
+		if starter >= 0 && (last < class || (last == 0 && starter == len(out)-1)) {
 			if whole, found := pair(out[starter], r); found {
 				out[starter] = whole
 				continue
@@ -144,7 +144,7 @@ func pair(a, b rune) (whole rune, found bool) {
 	i := sort.Search(count, func(i int) bool {
 		first := codePointAt(compositionTable, i*pairRecordBytes)
 		second := codePointAt(compositionTable, i*pairRecordBytes+3)
-		return first > a || first == a && second >= b
+		return first > a || (first == a && second >= b)
 	})
 	if i == count || codePointAt(compositionTable, i*pairRecordBytes) != a || codePointAt(compositionTable, i*pairRecordBytes+3) != b {
 		return 0, false

@@ -75,7 +75,7 @@ func appendPairs(out, a, b []string) []string {
 		case i < len(a) && j < len(b) && a[i] == b[j]:
 			i = i + 1
 			j = j + 1
-		case j >= len(b) || i < len(a) && length[(i+1)*width+j] >= length[i*width+j+1]:
+		case j >= len(b) || (i < len(a) && length[(i+1)*width+j] >= length[i*width+j+1]):
 			out = append(out, "- "+a[i])
 			i = i + 1
 		default:

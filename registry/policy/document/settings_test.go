@@ -54,7 +54,7 @@ func TestShownDefaults(t *testing.T) {
 		"auth_info_characters": 8, "approval.people": 1, "approval.days": 14,
 	}
 	for _, e := range Entries(tld) {
-		if number, has := want[e.Key]; has != (e.Default != "") || has && e.Value != fmt.Sprint(number) {
+		if number, has := want[e.Key]; has != (e.Default != "") || (has && e.Value != fmt.Sprint(number)) {
 			t.Errorf("%s is shown as %s with the default %q, want %v", e.Key, e.Value, e.Default, number)
 		}
 	}

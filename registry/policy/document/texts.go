@@ -37,7 +37,7 @@ func ParseReservedLabel(text string, tld registry.DomainName) (string, error) {
 func ParseAmount(text, currency string) (int64, error) {
 	plain := strings.TrimSpace(text)
 	unit := registry.UnitOf(currency)
-	if mark := strings.LastIndexAny(plain, ".,"); mark >= 0 && (len(plain)-mark-1 <= 2 || unit == registry.Thousandths && plain[mark] == '.') {
+	if mark := strings.LastIndexAny(plain, ".,"); mark >= 0 && (len(plain)-mark-1 <= 2 || (unit == registry.Thousandths && plain[mark] == '.')) {
 		whole, isGrouped := withoutGroups(plain[:mark], plain[mark])
 		if isGrouped {
 			plain = whole + "." + plain[mark+1:]
@@ -64,7 +64,7 @@ func withoutGroups(number string, decimal byte) (string, bool) {
 			continue
 		}
 		for i, group := range groups {
-			if len(group) > 3 || i > 0 && len(group) < 3 {
+			if len(group) > 3 || (i > 0 && len(group) < 3) {
 				return "", false
 			}
 		}

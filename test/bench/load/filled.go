@@ -47,7 +47,7 @@ func AwaitQuiet(ctx context.Context, c *devcluster.Cluster) error {
 			now += z.Publications
 		}
 		nowKB, err := MemoryKB(node.PID)
-		if err != nil || now == last && nowKB-lastKB < quietGrowthKB {
+		if err != nil || (now == last && nowKB-lastKB < quietGrowthKB) {
 			return err
 		}
 		last = now

@@ -54,7 +54,7 @@ func Run(ctx context.Context, args []string) (err error) {
 	if cfg.Layout, err = faults.NamedLayout(*layout); err != nil {
 		return err
 	}
-	if *loss < 0 || *loss >= 1 || *loss > 0 && len(cfg.Links) == 0 {
+	if *loss < 0 || *loss >= 1 || (*loss > 0 && len(cfg.Links) == 0) {
 		return fmt.Errorf("-loss %v: want a fraction below 1, and the layout region or planet", *loss)
 	}
 	if cfg.Binary, err = filepath.Abs(*bin); err != nil {

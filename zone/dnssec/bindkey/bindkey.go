@@ -175,7 +175,7 @@ func parsePublic(zone registry.DomainName, text string) (keys []Key, err error) 
 		case !policy.IsZoneAlgorithm(record.Algorithm):
 			return nil, fmt.Errorf("the key is of algorithm %d, and zones are signed with 8, 13 or 15 here: have the old signer roll to one of them first",
 				record.Algorithm)
-		case record.Flags != dnssec.FlagsZoneKey && record.Flags != dnssec.FlagsEntryPoint || record.Protocol != 3:
+		case (record.Flags != dnssec.FlagsZoneKey && record.Flags != dnssec.FlagsEntryPoint) || record.Protocol != 3:
 			return nil, fmt.Errorf("the key has flags %d and protocol %d: that of a zone has 256 or 257, and 3 (RFC 4034 section 2.1)", record.Flags, record.Protocol)
 		case errors.Is(dnssec.CheckPublicKey(record), dnssec.ErrWideExponent):
 			return nil, fmt.Errorf("record %d: %w: have the old signer roll to a key with the exponent 65537 first", records, dnssec.ErrWideExponent)

@@ -45,7 +45,7 @@ func (a *answer) signed() string {
 	for _, rr := range a.sets {
 		owner := lower(rr.Header().Name)
 		rrtype := rr.Header().Rrtype
-		if rrtype == dns.TypeRRSIG || rrtype == dns.TypeNS && owner != a.z.apex() {
+		if rrtype == dns.TypeRRSIG || (rrtype == dns.TypeNS && owner != a.z.apex()) {
 			continue
 		}
 		covers := func(rr dns.RR) bool {

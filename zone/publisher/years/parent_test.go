@@ -151,7 +151,7 @@ func (p *parent) tell() {
 		return
 	}
 	for _, k := range p.z.keys() {
-		if k.State != registry.KeyReady && k.State != registry.KeyActive || !k.Role.IsEntryPoint() || !k.DSSeenAt.IsZero() || !p.pointsTo(&k) {
+		if (k.State != registry.KeyReady && k.State != registry.KeyActive) || !k.Role.IsEntryPoint() || !k.DSSeenAt.IsZero() || !p.pointsTo(&k) {
 			continue
 		}
 		others := slices.ContainsFunc(p.ds, func(rr dns.RR) bool { return rr.(*dns.DS).Algorithm != k.Algorithm })

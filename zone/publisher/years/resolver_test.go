@@ -45,7 +45,7 @@ func (w *world) resolve() {
 				}
 				// With opt-out, a name that is missing may be an insecure one (RFC 5155 section 9.2).
 				proved := rrtype == dns.TypeSOA || name == "a.nic."+z.apex()
-				if reply.Rcode == dns.RcodeServerFailure || proved && reply.AuthenticatedData != (len(z.parent.ds) > 0) {
+				if reply.Rcode == dns.RcodeServerFailure || (proved && reply.AuthenticatedData != (len(z.parent.ds) > 0)) {
 					w.fail("unbound says\n%s\nthe parent has %v", reply, z.parent.ds)
 				}
 			}
