@@ -13,7 +13,7 @@ import "fmt"
 //	level 8  the fifth release
 //	level 9  the sixth release
 //	level 10 the seventh release
-//	level 11 not released; each of its rules gets a constant in feature_level11.go
+//	level 11 the eighth release
 const (
 	// MinFeatureLevel is the lowest level of a cluster that this program can take part in.
 	MinFeatureLevel uint32 = 4

@@ -1,6 +1,6 @@
 package registry
 
-// This file has the rules of feature level 11, which is not released. Each gets a constant: the level
+// This file has the rules of feature level 11, that of the eighth release. Each has a constant: the level
 // from which it holds.
 
 // What a transfer leaves to the registrar that has the name afterwards.
