@@ -121,7 +121,7 @@ func (n *Node) openTerm(r *raft.Raft) bool {
 	case err = <-done:
 	case <-n.stopping:
 		select {
-		case <-done:
+		case _ = <-done: // the term no longer matters
 		case <-time.After(drainTimeout):
 		}
 		return true
