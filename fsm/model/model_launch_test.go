@@ -138,7 +138,8 @@ func (m *Model) applicationUpdate(actor string, c *fsmpb.LaunchApplicationUpdate
 		before := a.meant
 		a.Domain, a.meant = next, m.objects(next)
 		for name := range a.meant {
-			if _, isGiven := given[name]; !isGiven {
+			isNewServer := strings.HasPrefix(name, aboveServer) && before[name] == ""
+			if _, isGiven := given[name]; !isGiven && !isNewServer {
 				a.meant[name] = before[name]
 			}
 		}
@@ -158,6 +159,9 @@ func namedIn(c *fsmpb.DomainUpdate) *Domain {
 	return d
 }
 
+// aboveServer marks the domain that a host attribute lies under. It is meant until the attribute is removed.
+const aboveServer = "above "
+
 // objects says by which names a domain knows others, and who has these names now.
 func (m *Model) objects(d *Domain) map[string]string {
 	all := map[string]string{}
@@ -170,6 +174,12 @@ func (m *Model) objects(d *Domain) map[string]string {
 	for _, name := range d.NameServers {
 		if host := m.Hosts[name]; host != nil {
 			all["host "+name] = host.ROID
+		}
+	}
+	for _, server := range d.Attributes {
+		above, _ := m.superordinate(server.Name)
+		if other := m.Domains[above]; other != nil && above != d.Name {
+			all[aboveServer+server.Name] = other.ROID
 		}
 	}
 	for _, id := range d.Orgs {
