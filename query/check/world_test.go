@@ -96,10 +96,13 @@ func (w *world) raise() {
 	w.tickWhile((*store.ReadTx).IsRepairing)
 }
 
+// maxTicks is above the longest work in a kept history: at level 10, the erasure of 201 copies of a contact takes 8289 ticks.
+const maxTicks = 20_000
+
 func (w *world) tickWhile(condition func(*store.ReadTx) bool) {
 	w.T.Helper()
 	for ticks, isDue := 0, true; isDue; ticks++ {
-		if ticks > 1000 {
+		if ticks > maxTicks {
 			w.T.Fatal("work is due for ever")
 		}
 		w.do("system", "tick", "{}")
