@@ -40,3 +40,21 @@ func TestLinearizableEndsWhateverTheCallersPatience(t *testing.T) {
 		})
 	}
 }
+
+func TestLinearizableKeepsANearDeadline(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		group := &fakeGroup{}
+		group.setLeader("n1")
+		f := NewForwarder(ForwarderConfig{NodeID: "n1", Raft: hangingDisk{&fakeRaft{group: group, id: "n1"}}, Panics: panics.New(clustertest.Logger(t))})
+		stop := clustertest.Background(t, "forwarder", f.Run)
+		defer stop()
+		const eppCommandTimeout = 45 * time.Second
+		ctx, cancel := context.WithTimeout(t.Context(), eppCommandTimeout)
+		defer cancel()
+		began := time.Now()
+		err := f.Linearizable(ctx)
+		if took := time.Since(began); !errors.Is(err, registry.CodeUnavailable) || took != eppCommandTimeout {
+			t.Errorf("the wait ends after %s with %v", took, err)
+		}
+	})
+}
