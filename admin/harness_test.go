@@ -32,6 +32,7 @@ func (r *idleRaft) IsLeader() bool                            { return r.leader 
 func (r *idleRaft) Status() (raftnode.Status, error)          { return raftnode.Status{NodeID: r.id}, nil }
 func (r *idleRaft) Servers() ([]raftnode.Server, error)       { return r.servers, nil }
 func (r *idleRaft) ReadIndex(context.Context) (uint64, error) { return 0, nil }
+func (r *idleRaft) AppliedIndex() uint64                      { return 0 }
 func (r *idleRaft) WaitApplied(context.Context, uint64) error { return nil }
 func (r *idleRaft) CheckLevel(*fsmpb.Command) error           { return nil }
 func (r *idleRaft) Term() uint64                              { return 1 }

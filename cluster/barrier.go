@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -14,30 +13,25 @@ import (
 // for its node to apply the log.
 const catchUpGrace = 2 * time.Second
 
-// nearDeadline is the longest time left with which a caller's own deadline bounds its wait well enough.
-// That of an EPP command is such a deadline, and a second timer would cost each check 4% more.
-const nearDeadline = time.Minute
-
 // Linearizable returns once the local state holds everything that was acknowledged
-// anywhere in the cluster before the call. Concurrent callers share rounds. Unless ctx has a
-// nearDeadline, it waits no longer than the hold for a leader and catchUpGrace together. The error is a
+// anywhere in the cluster before the call. Concurrent callers share rounds. However long ctx
+// lasts, it waits no longer than the hold for a leader and catchUpGrace together. The error is a
 // *registry.Error of CodeUnavailable, or ctx's own.
 func (f *Forwarder) Linearizable(ctx context.Context) error {
 	if local := localConnFromContext(ctx); local != nil && local.ReadsLocally {
 		return nil
 	}
 	asked := time.Now()
-	bounded := ctx
-	if deadline, ok := ctx.Deadline(); !ok || deadline.Sub(asked) > nearDeadline {
-		var cancel context.CancelFunc
-		bounded, cancel = context.WithTimeout(ctx, f.hold+catchUpGrace)
-		defer cancel()
-	}
+	longest := f.hold + catchUpGrace
+	timer := time.NewTimer(longest)
+	defer timer.Stop()
 	round := f.rounds.Join()
 	select {
 	case <-round.Done():
-	case <-bounded.Done():
-		return cmp.Or(ctx.Err(), gaveUp(false, bounded.Err()))
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-timer.C:
+		return gaveUp(false, context.DeadlineExceeded)
 	}
 	index, err := round.Result()
 	if errors.Is(err, rounds.ErrStopped) {
@@ -46,8 +40,13 @@ func (f *Forwarder) Linearizable(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := f.raft.WaitApplied(bounded, index); err != nil {
-		return err
+	// Most reads find the index applied, and a context for each of them would cost an EPP check 4%.
+	if f.raft.AppliedIndex() < index {
+		bounded, cancel := context.WithDeadline(ctx, asked.Add(longest))
+		defer cancel()
+		if err := f.raft.WaitApplied(bounded, index); err != nil {
+			return err
+		}
 	}
 	f.fresh.note(asked)
 	return nil

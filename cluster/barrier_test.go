@@ -20,41 +20,26 @@ func (hangingDisk) WaitApplied(ctx context.Context, _ uint64) error {
 	return &registry.Error{Code: registry.CodeUnavailable, Err: ctx.Err()}
 }
 
-// A list may take hours, but must not wait that long before it begins.
+// A list may take hours, but must not wait that long before it begins. A command that gives up after
+// 45 seconds must have the node's reason by then.
 func TestLinearizableEndsWhateverTheCallersPatience(t *testing.T) {
-	for _, leaderAfter := range []time.Duration{0, 29 * time.Second, time.Hour} {
-		synctest.Test(t, func(t *testing.T) {
-			group := &fakeGroup{}
-			f := NewForwarder(ForwarderConfig{NodeID: "n1", Raft: hangingDisk{&fakeRaft{group: group, id: "n1"}}, Panics: panics.New(clustertest.Logger(t))})
-			stop := clustertest.Background(t, "forwarder", f.Run)
-			defer stop()
-			election := time.AfterFunc(leaderAfter, func() { group.setLeader("n1") })
-			defer election.Stop()
-			ctx, cancel := context.WithTimeout(t.Context(), 6*time.Hour)
-			defer cancel()
-			began := time.Now()
-			err := f.Linearizable(ctx)
-			if took := time.Since(began); !errors.Is(err, registry.CodeUnavailable) || took < 30*time.Second || took > 32*time.Second {
-				t.Errorf("with a leader after %s, the wait ends after %s with %v", leaderAfter, took, err)
-			}
-		})
-	}
-}
-
-func TestLinearizableKeepsANearDeadline(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		group := &fakeGroup{}
-		group.setLeader("n1")
-		f := NewForwarder(ForwarderConfig{NodeID: "n1", Raft: hangingDisk{&fakeRaft{group: group, id: "n1"}}, Panics: panics.New(clustertest.Logger(t))})
-		stop := clustertest.Background(t, "forwarder", f.Run)
-		defer stop()
-		const eppCommandTimeout = 45 * time.Second
-		ctx, cancel := context.WithTimeout(t.Context(), eppCommandTimeout)
-		defer cancel()
-		began := time.Now()
-		err := f.Linearizable(ctx)
-		if took := time.Since(began); !errors.Is(err, registry.CodeUnavailable) || took != eppCommandTimeout {
-			t.Errorf("the wait ends after %s with %v", took, err)
+	for _, patience := range []time.Duration{45 * time.Second, time.Minute, 6 * time.Hour} {
+		for _, leaderAfter := range []time.Duration{0, 29 * time.Second, time.Hour} {
+			synctest.Test(t, func(t *testing.T) {
+				group := &fakeGroup{index: 1}
+				f := NewForwarder(ForwarderConfig{NodeID: "n1", Raft: hangingDisk{&fakeRaft{group: group, id: "n1"}}, Panics: panics.New(clustertest.Logger(t))})
+				stop := clustertest.Background(t, "forwarder", f.Run)
+				defer stop()
+				election := time.AfterFunc(leaderAfter, func() { group.setLeader("n1") })
+				defer election.Stop()
+				ctx, cancel := context.WithTimeout(t.Context(), patience)
+				defer cancel()
+				began := time.Now()
+				err := f.Linearizable(ctx)
+				if took := time.Since(began); !errors.Is(err, registry.CodeUnavailable) || took < 30*time.Second || took > 32*time.Second {
+					t.Errorf("with a patience of %s and a leader after %s, the wait ends after %s with %v", patience, leaderAfter, took, err)
+				}
+			})
 		}
-	})
+	}
 }

@@ -197,6 +197,9 @@ func (r *fakeRaft) Term() uint64                                      { return f
 
 const fakeTerm = 7
 
+// AppliedIndex is always behind, so that WaitApplied sees what callers wait for.
+func (r *fakeRaft) AppliedIndex() uint64 { return 0 }
+
 func (r *fakeRaft) WaitApplied(ctx context.Context, index uint64) error {
 	r.group.mu.Lock()
 	defer r.group.mu.Unlock()

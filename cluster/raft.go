@@ -27,6 +27,8 @@ type proposer interface {
 	ReadIndex(ctx context.Context) (uint64, error)
 	// Term returns this node's current term.
 	Term() uint64
+	// AppliedIndex returns the highest index that the local state has applied.
+	AppliedIndex() uint64
 	// WaitApplied returns once the local state has applied the index.
 	WaitApplied(ctx context.Context, index uint64) error
 	// Leader returns the id of the leader that this node follows (or is), "" if none.

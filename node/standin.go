@@ -152,6 +152,7 @@ func (*standInLog) Status() (raftnode.Status, error) {
 	return raftnode.Status{LeaderID: standin.Node}, nil
 }
 func (*standInLog) Servers() ([]raftnode.Server, error)       { return nil, nil }
+func (*standInLog) AppliedIndex() uint64                      { return 0 }
 func (*standInLog) WaitApplied(context.Context, uint64) error { return nil }
 
 func (l *standInLog) Propose(_ context.Context, command *fsmpb.Command) (*fsmpb.Result, error) {
