@@ -203,9 +203,13 @@ func (b *books) transferFailed(e *event, old, d *registry.Domain) {
 
 // isRequested reports whether the name changes hands because the new registrar asked for it.
 func (b *books) isRequested(e *event, old, d *registry.Domain) bool {
+	// The term alone does not tell a transfer from a move: its year can replace that of an automatic renewal.
+	isCharged := slices.ContainsFunc(e.rows, func(row store.LedgerRow) bool {
+		return row.Kind == store.LedgerTransfer && row.Object == string(d.Name)
+	})
 	return isAskedFor(old) && !isAskedFor(d) && d.Transfer.RequestedAt.Equal(old.Transfer.RequestedAt) && e.does != "domain_server_transfer" &&
 		(old.Transfer.Requester == d.Sponsor || b.isMoved(old.Transfer.Requester, d.Sponsor, d.TLD)) &&
-		(e.verb != "tick" || !b.isMoved(old.Sponsor, d.Sponsor, d.TLD) || !d.ExpiresAt.Equal(old.ExpiresAt))
+		(e.verb != "tick" || !b.isMoved(old.Sponsor, d.Sponsor, d.TLD) || !d.ExpiresAt.Equal(old.ExpiresAt) || isCharged)
 }
 
 // handedOver sees that a name goes only to whoever may have it, and asked for it or was given it.
