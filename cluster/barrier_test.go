@@ -22,8 +22,8 @@ func (hangingDisk) WaitApplied(ctx context.Context, _ uint64) error {
 
 // A list may take hours, but must not wait that long before it begins. A command that gives up after
 // 45 seconds must have the node's reason by then.
-func TestLinearizableEndsWhateverTheCallersPatience(t *testing.T) {
-	for _, patience := range []time.Duration{45 * time.Second, time.Minute, 6 * time.Hour} {
+func TestLinearizableEndsWhateverTheCallersTimeout(t *testing.T) {
+	for _, timeout := range []time.Duration{45 * time.Second, time.Minute, 6 * time.Hour} {
 		for _, leaderAfter := range []time.Duration{0, 29 * time.Second, time.Hour} {
 			synctest.Test(t, func(t *testing.T) {
 				group := &fakeGroup{index: 1}
@@ -32,12 +32,12 @@ func TestLinearizableEndsWhateverTheCallersPatience(t *testing.T) {
 				defer stop()
 				election := time.AfterFunc(leaderAfter, func() { group.setLeader("n1") })
 				defer election.Stop()
-				ctx, cancel := context.WithTimeout(t.Context(), patience)
+				ctx, cancel := context.WithTimeout(t.Context(), timeout)
 				defer cancel()
 				began := time.Now()
 				err := f.Linearizable(ctx)
 				if took := time.Since(began); !errors.Is(err, registry.CodeUnavailable) || took < 30*time.Second || took > 32*time.Second {
-					t.Errorf("with a patience of %s and a leader after %s, the wait ends after %s with %v", patience, leaderAfter, took, err)
+					t.Errorf("with a timeout of %s and a leader after %s, the wait ends after %s with %v", timeout, leaderAfter, took, err)
 				}
 			})
 		}
