@@ -43,3 +43,17 @@ func TestLinearizableEndsWhateverTheCallersTimeout(t *testing.T) {
 		}
 	}
 }
+
+// A round has to wait for its start while too many are under way. Without Run, it waits for ever.
+func TestLinearizableEndsIfItsRoundDoesNotStart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := NewForwarder(ForwarderConfig{NodeID: "n1", Raft: &fakeRaft{group: &fakeGroup{}, id: "n1"}})
+		ctx, cancel := context.WithTimeout(t.Context(), 45*time.Second)
+		defer cancel()
+		began := time.Now()
+		err := f.Linearizable(ctx)
+		if took := time.Since(began); !errors.Is(err, registry.CodeUnavailable) || took != 32*time.Second {
+			t.Errorf("the wait ends after %s with %v", took, err)
+		}
+	})
+}
