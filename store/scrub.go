@@ -201,7 +201,7 @@ func (s *Store) mergeAll(ctx context.Context, files []pebble.SSTableInfo, spareB
 		if _, err := s.touch(bounds[i-1], bounds[i]); err != nil {
 			return err
 		}
-		if err := pebbleDB(s.db).Compact(ctx, bounds[i-1], bounds[i], false); err != nil {
+		if err := compact(ctx, pebbleDB(s.db), bounds[i-1], bounds[i]); err != nil {
 			return err
 		}
 		if err := pause.For(ctx, time.Since(began)); err != nil {
@@ -269,7 +269,7 @@ func (s *Store) replaceLogs(ctx context.Context) error {
 		if _, err := s.touchNothing(); err != nil {
 			return err
 		}
-		return pebbleDB(s.db).Compact(ctx, (lastTable + 1).key(), (lastTable + 2).key(), false)
+		return compact(ctx, pebbleDB(s.db), (lastTable + 1).key(), (lastTable + 2).key())
 	})
 }
 

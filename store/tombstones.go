@@ -79,12 +79,12 @@ func (s *Store) passed(iter iterator, from, to []byte) {
 func (s *Store) merge(ctx context.Context, from, to []byte) {
 	s.dbMu.RLock()
 	defer s.dbMu.RUnlock()
-	if s.db != nil && ctx.Err() == nil {
-		_ = pebbleDB(s.db).Compact(ctx, from, to, false)
+	if s.db != nil {
+		_ = compact(ctx, pebbleDB(s.db), from, to)
 	}
 }
 
-// pause ends the merge under way and lets none begin before resume is called.
+// pause waits for the merge under way and lets none begin before resume is called.
 func (m *merger) pause() (resume func()) {
 	m.mu.Lock()
 	m.stopped++
