@@ -7,8 +7,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// maxMergeWait is how long a merge may go on after its caller has asked it to end. It is far more
-// than a merge needs, but on a full disk a merge would wait for ever.
+// maxMergeWait is how long a merge may go on after its caller has asked it to end. On a full disk a
+// merge would wait for ever. A node that stops gives up sooner, so it never cancels a merge.
 const maxMergeWait = time.Minute
 
 // compact merges the files that hold the keys between from and to. If ctx ends meanwhile, it lets

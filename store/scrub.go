@@ -86,10 +86,10 @@ func (tx *ReadTx) Scrubbed() uint64 {
 }
 
 // Scrub rewrites all files if a scrub is due, so that nothing of removed rows is left in them, and
-// reports whether it did. Log entries are applied meanwhile. Scrub ends early when ctx ends or the
-// state is replaced, and then has to be repeated. It also ends before a slice of keys that needs
-// more space than spareBytes returns: while a checkpoint holds the old files, merging them frees
-// nothing.
+// reports whether it did. Log entries are applied meanwhile. When ctx ends or the state is
+// replaced, Scrub ends after its present slice of keys, and has to be repeated. It also ends before
+// a slice that needs more space than spareBytes returns: while a checkpoint holds the old files,
+// merging them frees nothing.
 func (s *Store) Scrub(ctx context.Context, spareBytes func() (uint64, error)) (isDone bool, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

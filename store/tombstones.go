@@ -84,7 +84,8 @@ func (s *Store) merge(ctx context.Context, from, to []byte) {
 	}
 }
 
-// pause waits for the merge under way and lets none begin before resume is called.
+// pause waits for the merge under way, up to maxMergeWait, and lets none begin before resume is
+// called.
 func (m *merger) pause() (resume func()) {
 	m.mu.Lock()
 	m.stopped++
