@@ -14,11 +14,12 @@ import "fmt"
 //	level 9  the sixth release
 //	level 10 the seventh release
 //	level 11 the eighth release
+//	level 12 not released; each of its rules gets a constant in feature_level12.go
 const (
 	// MinFeatureLevel is the lowest level of a cluster that this program can take part in.
 	MinFeatureLevel uint32 = 4
 	// MaxFeatureLevel is the highest, and that of a new cluster.
-	MaxFeatureLevel uint32 = 11
+	MaxFeatureLevel uint32 = 12
 	// Level5 is that from which on the rules hold that were corrected or added since the first release.
 	Level5 uint32 = 5
 	// Level6 is that of the third release.
