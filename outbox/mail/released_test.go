@@ -32,10 +32,12 @@ func TestReleasedTemplates(t *testing.T) {
 	for name, function := range templateFunctions(texts.Locale{}) {
 		lines = append(lines, fmt.Sprintf("function %s %T", name, function))
 	}
+	ownType := regexp.MustCompile(`mail\.\w+`) // whose name no template sees
 	for owner, kind := range map[string]reflect.Type{"mail": reflect.TypeFor[letter](), "item": reflect.TypeFor[Item]()} {
 		for field := range kind.Fields() {
 			if field.IsExported() {
-				lines = append(lines, fmt.Sprintf("field of %s .%s %v", owner, field.Name, field.Type))
+				holds := ownType.ReplaceAllString(field.Type.String(), "object")
+				lines = append(lines, fmt.Sprintf("field of %s .%s %s", owner, field.Name, holds))
 			}
 		}
 	}

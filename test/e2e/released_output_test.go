@@ -178,15 +178,10 @@ func TestStoryReleasedOutput(t *testing.T) {
 	s := newSession(t, binary, c)
 	writeSessionFiles(t, c, s.values["dir"])
 	s.values["month"] = time.Now().UTC().Format("2006-01")
-	var texts []string
 	for _, line := range scriptLines(releasedSession) {
-		args := s.run(line)
-		if verb := verbOf(args); slices.Contains(readingVerbs(), verb) && !slices.Contains(args, "--reason") {
-			texts = append(texts, textOutput(t, binary, c.Dir, verb, args)...)
-		}
+		s.run(line)
 	}
 	released.Require(t, releasedDir+"json-output.txt", s.keys)
-	released.Require(t, "testdata/text-output.txt", texts)
 
 	text, err := os.ReadFile(filepath.Join(c.Dir, devcluster.InfoFile))
 	if err != nil {

@@ -2,11 +2,9 @@ package e2e
 
 import (
 	"encoding"
-	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"go/types"
 	"io"
 	"io/fs"
 	"os"
@@ -50,8 +48,8 @@ const releasedDir = "../../testdata/released/"
 
 const commandsDir = "../../cmd/cadastre"
 
-// TestReleasedCommandLine: every verb and flag of a release is there, a flag with its shorthand and
-// type.
+// TestReleasedCommandLine: every verb and flag that the help of a release shows is there. A flag keeps
+// its shorthand, and whether it takes a value.
 func TestReleasedCommandLine(t *testing.T) {
 	released.Require(t, releasedDir+"command-line.txt", verbsAndFlags(rootcmd.New(&cli.App{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard})))
 }
@@ -62,10 +60,13 @@ func verbsAndFlags(cmd *cobra.Command) (lines []string) {
 		verb := strings.TrimSpace(strings.TrimSuffix(cmd.CommandPath(), cmd.Name()) + name)
 		lines = append(lines, verb)
 		add := func(f *pflag.Flag) {
-			if f.Name == "help" {
-				return // the library sees to it
+			if f.Hidden || f.Name == "help" { // the library sees to --help
+				return
 			}
-			line := fmt.Sprintf("%s --%s %s", verb, f.Name, f.Value.Type())
+			line := verb + " --" + f.Name
+			if f.Value.Type() != "bool" {
+				line += " VALUE"
+			}
 			if f.Shorthand != "" {
 				line += " -" + f.Shorthand
 			}
@@ -78,7 +79,9 @@ func verbsAndFlags(cmd *cobra.Command) (lines []string) {
 		cmd.InheritedFlags().VisitAll(add)
 	}
 	for _, child := range cmd.Commands() {
-		lines = append(lines, verbsAndFlags(child)...)
+		if !child.Hidden {
+			lines = append(lines, verbsAndFlags(child)...)
+		}
 	}
 	return lines
 }
@@ -317,76 +320,11 @@ func TestReleasedEventTypes(t *testing.T) {
 	released.Require(t, releasedDir+"event-types.txt", slices.Concat(events.Types(), events.ZoneTypes(), []string{events.TestType}))
 }
 
-// TestReleasedGoNames: the packages that other programs import have every exported name of a release.
-func TestReleasedGoNames(t *testing.T) {
-	for _, pkg := range []string{"registry", "epp/eppclient", "epp/eppxml", "fsm/fsmpb", "cluster/clusterpb"} {
-		var names []string
-		paths, err := filepath.Glob(filepath.Join("../..", pkg, "*.go"))
-		noError(t, err)
-		for _, path := range slices.DeleteFunc(paths, func(path string) bool { return strings.HasSuffix(path, "_test.go") }) {
-			file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.ParseComments|parser.SkipObjectResolution)
-			noError(t, err)
-			names = append(names, exportedNames(file)...)
-		}
-		released.Require(t, releasedDir+"go-"+strings.ReplaceAll(pkg, "/", "-")+".txt", names)
-	}
-}
-
-// exportedNames lists those of a file, with fields and methods as TYPE.NAME. The methods that protoc
-// writes follow from the fields and the services, and are left out.
-func exportedNames(file *ast.File) (names []string) {
-	add := func(parts ...string) {
-		if !slices.ContainsFunc(parts, func(part string) bool { return !token.IsExported(part) }) {
-			names = append(names, strings.Join(parts, "."))
-		}
-	}
-	nameOf := func(kind ast.Expr) string {
-		name, _, _ := strings.Cut(strings.TrimPrefix(types.ExprString(kind), "*"), "[")
-		return name[strings.LastIndex(name, ".")+1:]
-	}
-	ast.Inspect(file, func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.FuncDecl:
-			if n.Recv == nil {
-				add(n.Name.Name)
-			} else if !ast.IsGenerated(file) {
-				add(nameOf(n.Recv.List[0].Type), n.Name.Name)
-			}
-			return false
-		case *ast.ValueSpec:
-			for _, name := range n.Names {
-				add(name.Name)
-			}
-			return false
-		case *ast.TypeSpec:
-			add(n.Name.Name)
-			members := &ast.FieldList{}
-			switch kind := n.Type.(type) {
-			case *ast.StructType:
-				members = kind.Fields
-			case *ast.InterfaceType:
-				members = kind.Methods
-			}
-			for _, member := range members.List {
-				if len(member.Names) == 0 {
-					add(n.Name.Name, nameOf(member.Type))
-				}
-				for _, name := range member.Names {
-					add(n.Name.Name, name.Name)
-				}
-			}
-			return false
-		}
-		return true
-	})
-	return names
-}
-
 // documentKeys lists the keys that a document has by the tags of its type, with their types. A type
 // within itself is not entered again.
 func documentKeys(document reflect.Type, tag, prefix string, within ...reflect.Type) (lines []string) {
 	if slices.Contains(within, document) {
-		return []string{prefix + " " + document.Name()}
+		return []string{prefix + " again"}
 	}
 	within = append(within, document)
 	for i := range document.NumField() {

@@ -107,8 +107,8 @@ func (s *session) play(script *txtar.Archive) {
 	}
 }
 
-// run runs one line, and returns its arguments.
-func (s *session) run(line string) []string {
+// run runs one line.
+func (s *session) run(line string) {
 	s.t.Helper()
 	args, outcome := splitLine(s.t, s.expand(line))
 	var r devcluster.Result
@@ -126,12 +126,12 @@ func (s *session) run(line string) []string {
 	}
 	if (r.Code == cli.ExitOK) == (word == "fails" || word == "waits") || (r.Code == cli.ExitPending && r.Stdout == "") != (word == "waits") {
 		s.t.Errorf("%s: exit status %d\n%s%s", line, r.Code, r.Stdout, r.Stderr)
-		return args
+		return
 	}
 	documents, err := decodeDocuments(r.Stdout)
 	if word != "waits" && (err != nil || len(documents) == 0) {
 		s.t.Errorf("%s prints no document: %v\n%s%s", line, err, r.Stdout, r.Stderr)
-		return args
+		return
 	}
 	verb := verbOf(args)
 	for _, document := range documents {
@@ -146,7 +146,6 @@ func (s *session) run(line string) []string {
 	if rest != "" && word != "until" {
 		s.values[word] = valueAt(s.t, documents[0], rest)
 	}
-	return args
 }
 
 // decodeDocuments reads JSON documents that follow one another. Numbers keep all their digits.
