@@ -512,6 +512,7 @@ func whyEmpty() map[string]string {
 		"EscrowLease":   "its row goes when the deposits have been sent",
 		"InvoiceBySale": "it has only the invoices of direct sales that a restore has lost",
 		"MovedHosts":    "only feature level 4 writes it",
+		"PassedOn":      "its rows go when the erasure has ended",
 		"RegistrarMove": "its row goes when the move has ended",
 		"Uptime":        "nodes record no uptime under a manual clock",
 	}

@@ -37,7 +37,9 @@ func runCountry(t *testing.T, binary string) *session {
 	c := devtest.Start(t, binary, "--nodes", "1", "--clock", "2027-01-11T09:00:00Z", "-f", file)
 	s := newSession(t, binary, c)
 	s.addJoinAddresses()
-	s.steps = map[string]func(){"use-relay": s.useRelay, "pay-again": s.payAgain, "move-portfolio": s.movePortfolio}
+	s.steps = map[string]func(){
+		"use-relay": s.useRelay, "pay-again": s.payAgain, "move-portfolio": s.movePortfolio, "propose-premium-list": s.proposePremiumList,
+	}
 	s.play(script)
 	return s
 }
@@ -86,6 +88,21 @@ func (s *session) movePortfolio() {
 		s.c.MustCLI("epp", "create", "domain", name, "--registrant", "proxy", "--auth", keptSecret)
 		s.c.MustCLI("epp", "-r", "registrar-b", "transfer", "request", "domain", name, "--auth", keptSecret)
 		s.c.MustCLI("epp", "transfer", "approve", "domain", name)
+	}
+}
+
+// keptPremiumLabels are more than two commands can load.
+const keptPremiumLabels = 1100
+
+// proposePremiumList loads a long list, which then waits for a second person.
+func (s *session) proposePremiumList() {
+	var list strings.Builder
+	for i := range keptPremiumLabels {
+		fmt.Fprintf(&list, "premium-%04d,gold,500.00,500.00,80.00\n", i)
+	}
+	r := s.c.CLI("premium", "load", "-f", s.write("premium.csv", list.String()), "--tld", "xx", "--reason", "the new list")
+	if r.Code != cli.ExitPending {
+		s.t.Errorf("the list does not wait: %+v", r)
 	}
 }
 
