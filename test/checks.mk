@@ -62,7 +62,7 @@ STORY := .
 # one on its subject. They are patterns of go test without the prefix TestStory.
 LONG_STORIES := CSKRollsBehindKnot RemedyOfEvenVoters \
   Outage$$ LiveThroughAYear CustomersKeepAccessAfterUpgrade KnotHoldsBackABadSignature BuildsWithoutCgo \
-  RollingUpgrade/^(afb50ce|fb4324b|b827c055|b84304e0|d0114b55|50136766) UpgradeData/./^(stopped|incremental) StatesOfReleases/_log-[2-9] \
+  StoppedUpgrade/^(afb50ce|fb4324b|b827c055|b84304e0|d0114b55|50136766|7e21c87e) UpgradeData/./^(stopped|incremental) StatesOfReleases/_log-[2-9] \
   UpgradeData/^(b827c055|b84304e0) StatesOfReleases/^(fb4324b|b827c055|b84304e0) \
   InputLimits ErasureAfterUpgrade EventsOutlastLeaders TheftIsNoticedAndUndone WeeklyTestsSurviveKills APISchemathesis \
   EveryPage/^hides_what Portal$$ NationalRegistry RehearsalBesideAPreview RegistrarFromInvitation NewFieldsDoNotReachOldNodes

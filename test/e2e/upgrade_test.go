@@ -4,8 +4,11 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -19,9 +22,6 @@ import (
 	"cadastre/test/clitest"
 	"cadastre/test/devtest"
 )
-
-// upgradeFromVariable names a commit whose build the rolling upgrade starts from instead of the releases.
-const upgradeFromVariable = "CADASTRE_UPGRADE_FROM"
 
 // earlierProgram builds the program of an earlier commit. It skips the test where the
 // history is missing, as in a shallow clone.
@@ -98,44 +98,116 @@ func (o *offlineCluster) awaitMore(l *steadyLoad, more int) {
 	})
 }
 
-// TestStoryRollingUpgrade starts from each release. Their directories in testdata/upgrade are named after their commits.
-func TestStoryRollingUpgrade(t *testing.T) {
-	t.Parallel()
-	revisions := strings.Fields(os.Getenv(upgradeFromVariable))
-	if len(revisions) == 0 {
-		releases, err := os.ReadDir(upgradeDir)
-		if err != nil || len(releases) == 0 {
-			t.Fatalf("no releases in %s: %v", upgradeDir, err)
-		}
-		for _, release := range releases {
-			revisions = append(revisions, release.Name())
-		}
+// releasedCommits returns the commits of the releases, the oldest first. Their directories in
+// testdata/upgrade are named after them.
+func releasedCommits(t *testing.T) []string {
+	t.Helper()
+	dirs, err := os.ReadDir(upgradeDir)
+	if err != nil || len(dirs) == 0 {
+		t.Fatalf("no releases in %s: %v", upgradeDir, err)
 	}
-	for _, revision := range revisions {
-		t.Run(revision, func(t *testing.T) {
-			t.Parallel()
-			rollingUpgrade(t, earlierProgram(t, revision))
-		})
+	byLevel := map[uint32]string{}
+	for _, dir := range dirs {
+		var m upgradeManifest
+		readKeptJSON(t, filepath.Join(upgradeDir, dir.Name(), "manifest.json"), &m)
+		byLevel[m.Level] = dir.Name()
 	}
+	var commits []string
+	for _, level := range slices.Sorted(maps.Keys(byLevel)) {
+		commits = append(commits, byLevel[level])
+	}
+	return commits
 }
 
-// rollingUpgrade upgrades a cluster node by node under load, with the leader on each side of the
-// mix, and raises the feature level at the end. The load has commands that are refused, and such as
-// are sent again later; all nodes have one state hash at every step, and every answer stands. At the
-// end each node signs with the keys that the earlier program made.
-func rollingUpgrade(t *testing.T, before string) {
+// startEarlierCluster runs three nodes of an earlier program as an operator would.
+func startEarlierCluster(t *testing.T, before string) *offlineCluster {
+	t.Helper()
 	c := devtest.Start(t, before)
 	info := c.Info()
 	if code := c.Stop(); code != cli.ExitOK {
 		t.Fatalf("stopping ended with %d", code)
 	}
 	o := newOffline(t, c, info)
-	for _, id := range []string{"n1", "n2", "n3"} {
-		o.startWith(before, id)
+	for _, n := range info.Nodes {
+		o.startWith(before, n.ID)
 	}
+	return o
+}
+
+// TestStoryStoppedUpgrade kills three nodes of each release together under load, so that they stand at
+// different entries and their logs reach beyond their states. The present program must take them
+// from there to one state that has all that was acknowledged, and go on after the level is raised.
+func TestStoryStoppedUpgrade(t *testing.T) {
+	t.Parallel()
+	for _, commit := range releasedCommits(t) {
+		t.Run(commit, func(t *testing.T) {
+			t.Parallel()
+			stoppedUpgrade(t, earlierProgram(t, commit))
+		})
+	}
+}
+
+func stoppedUpgrade(t *testing.T, before string) {
+	o := startEarlierCluster(t, before)
+	keys := o.apexRecords("n1", dns.TypeDNSKEY)
+	answers := newRepeatedAnswers(t, o)
+	answers.round("before")
+	load := startLoadWithRefusals(t, o.info, "n1", "n2", "n3")
+	o.awaitMore(load, 200)
+	answers.round("last")
+	o.killTogether()
+	acknowledged := load.settle(t)
+
+	for _, n := range o.info.Nodes {
+		held := verifyNode(t, program(t), n.Config)
+		t.Logf("%s has applied entry %d, and its log ends at %d", n.ID, held.AppliedIndex, held.LogLast)
+	}
+	for _, n := range o.info.Nodes {
+		o.start(n.ID)
+	}
+	requireWhole := func(stage string) {
+		answers.again(stage)
+		answers.round(stage)
+		o.waitVoters("n1", 3)
+		for _, n := range o.info.Nodes {
+			o.requireDomains(n.ID, slices.Concat(acknowledged, answers.names()))
+		}
+	}
+	requireWhole("started")
+	o.operate("n1", "cluster", "raise-level")
+	requireWhole("raised")
+	if found := o.features("n2"); found.Level != registry.MaxFeatureLevel {
+		t.Errorf("at the end: %+v", found)
+	}
+	o.requireSigning(program(t), "n2", keys)
+	o.operate("n3", "check")
+	o.refuseOldProgram(before)
+}
+
+// killTogether ends all nodes as a crash would, before any can notice the end of another.
+func (o *offlineCluster) killTogether() {
+	o.t.Helper()
+	for _, server := range o.servers {
+		noError(o.t, server.Process.Kill())
+	}
+	for _, server := range o.servers {
+		_ = server.Wait() // it reports the signal
+	}
+	clear(o.servers)
+}
+
+// TestStoryRollingUpgrade upgrades a cluster of the last release node by node under load, with the leader
+// on each side of the mix, and raises the feature level at the end. The load has commands that are
+// refused, and such as are sent again later; all nodes have one state hash at every step, and every
+// answer stands. At the end each node signs with the keys that the earlier program made.
+func TestStoryRollingUpgrade(t *testing.T) {
+	t.Parallel()
+	commits := releasedCommits(t)
+	before := earlierProgram(t, commits[len(commits)-1])
+	o := startEarlierCluster(t, before)
 	o.waitVoters("n1", 3)
 	keys := o.apexRecords("n1", dns.TypeDNSKEY)
-	load, answers := startLoadWithRefusals(t, info, "n1", "n2", "n3"), newRepeatedAnswers(t, o)
+	load, answers := startLoadWithRefusals(t, o.info, "n1", "n2", "n3"), newRepeatedAnswers(t, o)
 	stage := func(name, leader string) {
 		o.leadOn(leader)
 		answers.again(name)
@@ -193,7 +265,7 @@ func (o *offlineCluster) apexRecords(id string, rrtype uint16) (records []dns.RR
 }
 
 // requireSigning has the node lead and publish a new serial, whose signature must be by one of the keys.
-func (o *offlineCluster) requireSigning(oldProgram, id string, keys []dns.RR) {
+func (o *offlineCluster) requireSigning(commandLine, id string, keys []dns.RR) {
 	o.t.Helper()
 	o.leadOn(id)
 	before := o.apexRecords(id, dns.TypeSOA)[0].(*dns.SOA).Serial
@@ -202,8 +274,8 @@ signed-by-%[1]s.example. 3600 IN NS ns1.signing.test.
 signed-by-%[1]s.example. 3600 IN NS ns2.signing.test.
 `, id))
 	connection := []string{"--addr", o.node(id).Admin, "--ca", o.info.CA, "--cert", o.info.Operator.Cert, "--key", o.info.Operator.Key}
-	if r := devtest.Run(o.t, oldProgram, append([]string{"import", "zone", file, "--registrar", "registrar-a"}, connection...)...); r.Code != cli.ExitOK {
-		o.t.Fatalf("the old command line cannot import through %s: %s%s", id, r.Stdout, r.Stderr)
+	if r := devtest.Run(o.t, commandLine, append([]string{"import", "zone", file, "--registrar", "registrar-a"}, connection...)...); r.Code != cli.ExitOK {
+		o.t.Fatalf("the command line cannot import through %s: %s%s", id, r.Stdout, r.Stderr)
 	}
 	var soa []dns.RR
 	o.c.Eventually(60*time.Second, id+" publishes a new serial", func() error {

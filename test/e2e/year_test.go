@@ -148,7 +148,7 @@ func (y *yearStory) step(name string, args []string) {
 	case "@close":
 		y.closeMonth()
 	case "@upgrade":
-		y.upgrade(args[0], args[1])
+		y.upgrade()
 	case "@kill-leader":
 		y.killLeader()
 	case "@revive":
@@ -274,12 +274,16 @@ func (y *yearStory) closeMonth() {
 	y.want.closeMonth()
 }
 
-// upgrade gives a node the present program, and chooses the leader. Staff use that program from now on.
-func (y *yearStory) upgrade(id, leader string) {
+// upgrade stops all nodes, and starts them with the present program. Staff use that program from now on.
+func (y *yearStory) upgrade() {
 	y.requireExpected()
-	y.o.upgrade(id)
-	y.o.waitVoters(id, 3)
-	y.o.leadOn(leader)
+	for _, n := range y.info.Nodes {
+		y.o.stop(n.ID)
+	}
+	for _, n := range y.info.Nodes {
+		y.o.start(n.ID)
+	}
+	y.o.waitVoters("n1", 3)
 	y.binary = program(y.t)
 }
 
