@@ -5,6 +5,7 @@ import (
 	"crypto/elliptic"
 	"crypto/rand"
 	"crypto/sha256"
+	"encoding/base64"
 	"math/big"
 	"testing"
 
@@ -12,97 +13,69 @@ import (
 	"pgregory.net/rapid"
 )
 
-// newP256Batch returns a new key and a batch with its tables.
-func newP256Batch(t testing.TB, tables *Tables) (*ecdsa.PrivateKey, *p256Batch) {
+// p256Key is a key with both of its verifiers.
+type p256Key struct {
+	private         *ecdsa.PrivateKey
+	table, standard verifier
+}
+
+func newP256Key(t testing.TB, tables *Tables, secret *big.Int) p256Key {
 	t.Helper()
-	key, err := Generate("example", FlagsZoneKey, dns.ECDSAP256SHA256, 1)
+	private, err := ecdsa.ParseRawPrivateKey(elliptic.P256(), secret.FillBytes(make([]byte, p256Octets)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	private, ok := key.Signer.(*ecdsa.PrivateKey)
-	if !ok {
-		t.Fatalf("the key is a %T", key.Signer)
+	public, err := private.PublicKey.Bytes()
+	if err != nil {
+		t.Fatal(err)
 	}
-	return private, &p256Batch{p256Tables: tables.get(key.Record, tableUses)}
+	record := &dns.DNSKEY{Algorithm: dns.ECDSAP256SHA256, PublicKey: base64.StdEncoding.EncodeToString(public[1:])}
+	standard, err := newVerifier(record)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p256Key{private: private, table: tables.get(record, tableUses).verify, standard: standard}
 }
 
-func signP256(key *ecdsa.PrivateKey, data []byte) []byte {
+func (k p256Key) sign(data []byte) []byte {
 	digest := sha256.Sum256(data)
-	r, s, err := ecdsa.Sign(rand.Reader, key, digest[:])
+	r, s, err := ecdsa.Sign(rand.Reader, k.private, digest[:])
 	if err != nil {
 		panic(err)
 	}
-	return append(r.FillBytes(make([]byte, 32)), s.FillBytes(make([]byte, 32))...)
+	return joinP256(r, s)
 }
 
-// TestFieldAgreesWithBigNumbers draws words that provoke carries.
-func TestFieldAgreesWithBigNumbers(t *testing.T) {
-	prime := elliptic.P256().Params().P
-	word := rapid.OneOf(rapid.Uint64(), rapid.SampledFrom([]uint64{0, 1, prime0, prime0 - 1, prime1, prime3, prime3 - 1, 1 << 63}))
-	draw := func(t *rapid.T) (*big.Int, element) {
-		x := new(big.Int)
-		for range 4 {
-			x.Lsh(x, 64).Add(x, new(big.Int).SetUint64(word.Draw(t, "word")))
-		}
-		return x, wordsOf(x.Mod(x, prime))
-	}
-	unscale := new(big.Int).ModInverse(new(big.Int).Lsh(big.NewInt(1), 256), prime)
-	rapid.Check(t, func(t *rapid.T) {
-		for range 50 {
-			x, a := draw(t)
-			y, b := draw(t)
-			var product, difference element
-			product.mul(&a, &b)
-			difference.sub(&a, &b)
-			want := new(big.Int).Mul(x, y)
-			if product != wordsOf(want.Mod(want.Mul(want, unscale), prime)) {
-				t.Fatalf("%x times %x is %x", x, y, product)
-			}
-			if difference != wordsOf(want.Mod(want.Sub(x, y), prime)) {
-				t.Fatalf("%x minus %x is %x", x, y, difference)
-			}
-			if e := elementOf(x); e.number().Cmp(x) != 0 {
-				t.Fatalf("%x comes back as %x", x, e.number())
-			}
-		}
-	})
+func joinP256(r, s *big.Int) []byte {
+	return append(r.FillBytes(make([]byte, p256Octets)), s.FillBytes(make([]byte, p256Octets))...)
 }
 
-// TestP256BatchAgreesWithTheStandardLibrary compares both on good signatures, on such with one byte changed, and on
-// scalars at the ends of their range, each among good ones.
-func TestP256BatchAgreesWithTheStandardLibrary(t *testing.T) {
-	order := elliptic.P256().Params().N
-	edges := []*big.Int{
-		new(big.Int), big.NewInt(1), big.NewInt(2), new(big.Int).Sub(order, big.NewInt(1)), order, new(big.Int).Add(order, big.NewInt(1)),
-		new(big.Int).Sub(new(big.Int).Lsh(big.NewInt(1), 256), big.NewInt(1)),
-	}
-	var tables Tables
+// TestTablesAgreeWithTheStandardLibrary compares both on good signatures, on such with one byte changed or missing, and on
+// scalars at the ends of their range. The keys include the base point and its opposite, with which equal points meet.
+func TestTablesAgreeWithTheStandardLibrary(t *testing.T) {
+	order, one := elliptic.P256().Params().N, big.NewInt(1)
+	last := new(big.Int).Sub(order, one)
+	edges := []*big.Int{new(big.Int), one, big.NewInt(2), last, order, new(big.Int).Add(order, one), new(big.Int).Sub(new(big.Int).Lsh(one, 256), one)}
+	ordinary := sha256.Sum256([]byte("key"))
 	good, bad := 0, 0
-	for range 8 {
-		key, batch := newP256Batch(t, &tables)
-		other := signP256(key, nil)
+	for _, secret := range []*big.Int{one, big.NewInt(2), last, new(big.Int).SetBytes(ordinary[:])} {
+		key := newP256Key(t, &Tables{}, secret)
 		rapid.Check(t, func(t *rapid.T) {
 			data := rapid.SliceOfN(rapid.Byte(), 0, 64).Draw(t, "data")
-			signature := signP256(key, data)
-			switch rapid.IntRange(0, 4).Draw(t, "kind") {
+			signature := key.sign(data)
+			switch rapid.IntRange(0, 6).Draw(t, "kind") {
 			case 0:
 				signature[rapid.IntRange(0, 63).Draw(t, "at")] ^= byte(rapid.IntRange(1, 255).Draw(t, "with"))
 			case 1:
-				rapid.SampledFrom(edges).Draw(t, "r").FillBytes(signature[:32])
+				rapid.SampledFrom(edges).Draw(t, "r").FillBytes(signature[:p256Octets])
 			case 2:
-				rapid.SampledFrom(edges).Draw(t, "s").FillBytes(signature[32:])
+				rapid.SampledFrom(edges).Draw(t, "s").FillBytes(signature[p256Octets:])
+			case 3:
+				signature = signature[:rapid.IntRange(0, 63).Draw(t, "length")]
 			}
-			digest := sha256.Sum256(data)
-			want := ecdsa.Verify(&key.PublicKey, digest[:], new(big.Int).SetBytes(signature[:32]), new(big.Int).SetBytes(signature[32:]))
-			for range rapid.IntRange(0, 2).Draw(t, "before") {
-				batch.add(nil, other)
-			}
-			batch.add(data, signature)
-			for range rapid.IntRange(0, 2).Draw(t, "after") {
-				batch.add(nil, other)
-			}
-			if got := batch.areGood(); got != want {
-				t.Fatalf("signature %x of %x: %v, want %v", signature, data, got, want)
+			want := key.standard(data, signature)
+			if got := key.table(data, signature); got != want {
+				t.Fatalf("key %x, signature %x of %x: %v, want %v", secret, signature, data, got, want)
 			}
 			if want {
 				good++
@@ -116,44 +89,42 @@ func TestP256BatchAgreesWithTheStandardLibrary(t *testing.T) {
 	}
 }
 
-// TestP256BatchFindsInfinity: the equation's sum is the point at infinity where r = -digest/key; the standard library
-// refuses that too.
-func TestP256BatchFindsInfinity(t *testing.T) {
-	key, batch := newP256Batch(t, &Tables{})
-	secret, err := key.Bytes()
-	if err != nil {
-		t.Fatal(err)
-	}
+// TestTablesRefuseInfinity: the equation's sum is the point at infinity where r = -digest/key.
+func TestTablesRefuseInfinity(t *testing.T) {
+	secret, data := big.NewInt(12345), []byte("data")
+	key := newP256Key(t, &Tables{}, secret)
 	order := elliptic.P256().Params().N
-	digest := sha256.Sum256([]byte("data"))
-	r, s := new(big.Int).ModInverse(new(big.Int).SetBytes(secret), order), big.NewInt(7)
+	digest := sha256.Sum256(data)
+	r := new(big.Int).ModInverse(secret, order)
 	r.Mod(r.Mul(r, new(big.Int).SetBytes(digest[:])), order).Sub(order, r)
-	batch.add([]byte("data"), append(r.FillBytes(make([]byte, 32)), s.FillBytes(make([]byte, 32))...))
-	if batch.areGood() || ecdsa.Verify(&key.PublicKey, digest[:], r, s) {
+	if signature := joinP256(r, big.NewInt(7)); key.table(data, signature) || key.standard(data, signature) {
 		t.Error("a signature is taken whose sum is infinity")
 	}
 }
 
 func TestTablesAreBounded(t *testing.T) {
 	var tables Tables
-	for range maxTables + 1 {
-		key, batch := newP256Batch(t, &tables)
-		if batch.add(nil, signP256(key, nil)); !batch.areGood() || len(tables.of) > maxTables {
+	for i := range int64(maxTables + 1) {
+		if key := newP256Key(t, &tables, big.NewInt(i+1)); !key.table(nil, key.sign(nil)) || len(tables.of) > maxTables {
 			t.Fatalf("a good signature is refused, or %d tables are too many", len(tables.of))
 		}
 	}
 }
 
-// BenchmarkP256Batch gives the time of one signature.
-func BenchmarkP256Batch(b *testing.B) {
-	key, batch := newP256Batch(b, &Tables{})
+// BenchmarkP256 gives the time for checking one signature.
+func BenchmarkP256(b *testing.B) {
+	key := newP256Key(b, &Tables{}, big.NewInt(12345))
 	var signatures [256][]byte
 	for i := range signatures {
-		signatures[i] = signP256(key, nil)
+		signatures[i] = key.sign(nil)
 	}
-	for i := 0; b.Loop(); i++ {
-		if batch.add(nil, signatures[i%len(signatures)]); i%ownersPerBatch == 0 && !batch.areGood() {
-			b.Fatal("a good signature is refused")
-		}
+	for name, verify := range map[string]verifier{"table": key.table, "standard": key.standard} {
+		b.Run(name, func(b *testing.B) {
+			for i := 0; b.Loop(); i++ {
+				if !verify(nil, signatures[i%len(signatures)]) {
+					b.Fatal("a good signature is refused")
+				}
+			}
+		})
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/miekg/dns"
 )
 
-// TestSignatureOfRFC6979 makes the signature of appendix A.2.5 for SHA-256 and "sample", and has a batch check it.
+// TestSignatureOfRFC6979 makes the signature of appendix A.2.5 for SHA-256 and "sample", and has a table check it.
 func TestSignatureOfRFC6979(t *testing.T) {
 	const (
 		secret = "c9afa9d845ba75166b5c215767b1d6934e50c3db36e89b127b8a622b120f6721"
@@ -44,9 +44,9 @@ func TestSignatureOfRFC6979(t *testing.T) {
 		t.Fatal(err)
 	}
 	record := &dns.DNSKEY{Algorithm: dns.ECDSAP256SHA256, PublicKey: base64.StdEncoding.EncodeToString(public[1:])}
-	batch := &p256Batch{p256Tables: new(Tables).get(record, tableUses)}
+	table := new(Tables).get(record, tableUses)
 	for data, want := range map[string]bool{"sample": true, "test": false} {
-		if batch.add([]byte(data), signature); batch.areGood() != want {
+		if table.verify([]byte(data), signature) != want {
 			t.Errorf("the signature is good for %q: %v", data, !want)
 		}
 	}

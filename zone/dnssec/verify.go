@@ -177,7 +177,7 @@ func (o *checkedOwner) mustSign(rrtype uint16) bool {
 	return !o.cut || rrtype == wireDS || rrtype == wireNSEC
 }
 
-// ownersPerBatch is how many owners have their signatures checked together.
+// ownersPerBatch is how many owners a processor takes at a time.
 const ownersPerBatch = 32
 
 // checkSigned checks all signatures, on all processors, and the chain meanwhile.
@@ -195,7 +195,9 @@ func (c *checker) checkSigned(ctx context.Context) error {
 		}
 	}
 	for i := range zoneKeys {
-		zoneKeys[i].tables = c.req.Tables.get(zoneKeys[i].record, len(signed))
+		if table := c.req.Tables.get(zoneKeys[i].record, len(signed)); table != nil {
+			zoneKeys[i].verify = table.verify
+		}
 	}
 	todo := make(chan []*checkedOwner, len(signed)/ownersPerBatch+1)
 	for owners := range slices.Chunk(signed, ownersPerBatch) {
@@ -213,36 +215,12 @@ func (c *checker) checkSigned(ctx context.Context) error {
 	return cmp.Or(group.Wait(), chainErr)
 }
 
-// checkBatches checks the signatures of keys with tables together, after all else. If anything is
-// wrong, the owners are checked again one signature at a time, and that decides.
 func (c *checker) checkBatches(todo <-chan []*checkedOwner, zoneKeys, apexKeys []checkedKey) error {
-	var batches []*p256Batch
-	batched := slices.Clone(zoneKeys)
-	for i := range batched {
-		if batched[i].tables != nil {
-			batch := &p256Batch{p256Tables: batched[i].tables}
-			batches, batched[i].verify = append(batches, batch), batch.add
-		}
-	}
 	for owners := range todo {
-		isGood := c.checkOwners(owners, batched, apexKeys) == nil
-		for _, batch := range batches {
-			isGood = batch.areGood() && isGood
-		}
-		if isGood {
-			continue
-		}
-		if err := c.checkOwners(owners, zoneKeys, apexKeys); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (c *checker) checkOwners(owners []*checkedOwner, zoneKeys, apexKeys []checkedKey) error {
-	for _, owner := range owners {
-		if err := c.checkOwner(owner, zoneKeys, apexKeys); err != nil {
-			return err
+		for _, owner := range owners {
+			if err := c.checkOwner(owner, zoneKeys, apexKeys); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -281,7 +259,6 @@ type checkedKey struct {
 	record *dns.DNSKEY
 	tag    uint16
 	verify verifier
-	tables *p256Tables // nil: it has none
 }
 
 func (c *checker) verifiers() (zoneKeys, apexKeys []checkedKey, err error) {
