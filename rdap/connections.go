@@ -105,9 +105,6 @@ type countedConn struct {
 
 // countedOf returns the connection under one of TLS, or a new one that nobody counts.
 func countedOf(conn net.Conn) *countedConn {
-	if resumed, ok := conn.(*resumedConn); ok {
-		conn = resumed.Conn
-	}
 	if secure, ok := conn.(*tls.Conn); ok {
 		conn = secure.NetConn()
 	}

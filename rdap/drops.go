@@ -2,7 +2,6 @@ package rdap
 
 import (
 	"bytes"
-	"compress/gzip"
 	"context"
 	"encoding/json"
 	"errors"
@@ -42,8 +41,8 @@ type dropLists struct {
 
 // dropFile is a drop list as it is sent. It is never changed.
 type dropFile struct {
-	plain, zipped []byte
-	tag           string
+	body []byte
+	tag  string
 	// index is the last entry of the log that the list reflects.
 	index      uint64
 	reuseUntil time.Time
@@ -134,7 +133,7 @@ func newDropFile(tld registry.DomainName, drops []policy.Drop, format string) (*
 			rows[i].AuctionAt = d.AuctionAt.UTC().Format(dropTimeLayout)
 		}
 	}
-	var plain, zipped bytes.Buffer
+	var plain bytes.Buffer
 	if format == ".csv" { // no cell needs quotes or begins like a formula: names are in their ASCII form
 		plain.WriteString("name,free_at,restorable,auction_at\n")
 		for _, row := range rows {
@@ -146,37 +145,26 @@ func newDropFile(tld registry.DomainName, drops []policy.Drop, format string) (*
 	}{tld, rows}); err != nil {
 		return nil, fmt.Errorf("encode the drop list: %w", err)
 	}
-	z := gzip.NewWriter(&zipped)
-	_, err := z.Write(plain.Bytes())
-	if err = errors.Join(err, z.Close()); err != nil {
-		return nil, fmt.Errorf("compress the drop list: %w", err)
-	}
-	return &dropFile{plain: plain.Bytes(), zipped: zipped.Bytes(), tag: fmt.Sprintf(`W/"%x-%x"`, plain.Len(), crc32.ChecksumIEEE(plain.Bytes()))}, nil
+	return &dropFile{body: plain.Bytes(), tag: fmt.Sprintf(`W/"%x-%x"`, plain.Len(), crc32.ChecksumIEEE(plain.Bytes()))}, nil
 }
 
 func (s *Server) sendDropFile(rw http.ResponseWriter, r *http.Request, file *dropFile, format string) {
 	head := rw.Header()
 	head.Set("Cache-Control", "no-cache") // clients are to ask again each time, with the ETag
 	head.Set("Etag", file.tag)
-	head.Set("Vary", "Accept-Encoding")
 	if isMatch(r.Header["If-None-Match"], file.tag) {
 		rw.WriteHeader(http.StatusNotModified)
 		return
 	}
 	head.Set("Content-Type", map[string]string{".csv": "text/csv; charset=utf-8; header=present", ".json": "application/json"}[format])
 	head.Set("X-Content-Type-Options", "nosniff")
-	body := file.plain
-	if takesGzip(r) {
-		body = file.zipped
-		head.Set("Content-Encoding", "gzip")
-	}
-	head.Set("Content-Length", strconv.Itoa(len(body)))
+	head.Set("Content-Length", strconv.Itoa(len(file.body)))
 	if r.Method == http.MethodHead {
 		return
 	}
 	control := http.NewResponseController(rw)
 	end := time.Now().Add(maxReportTime)
-	for piece := range slices.Chunk(body, reportBytes) {
+	for piece := range slices.Chunk(file.body, reportBytes) {
 		// an error means that the connection has ended
 		_ = control.SetWriteDeadline(time.Now().Add(min(writeTimeout, time.Until(end))))
 		if _, err := rw.Write(piece); err != nil {

@@ -2,12 +2,10 @@ package rdap
 
 import (
 	"bytes"
-	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
 	"hash/crc32"
-	"io"
 	"net"
 	"net/http"
 	"net/url"
@@ -35,7 +33,9 @@ func fail(status int, reason string, args ...any) error {
 }
 
 // ServeHTTP answers one request.
-func (s *Server) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
+func (s *Server) ServeHTTP(rw http.ResponseWriter, r *http.Request) { s.compressing.ServeHTTP(rw, r) }
+
+func (s *Server) serve(rw http.ResponseWriter, r *http.Request) {
 	head := rw.Header()
 	head.Set("Access-Control-Allow-Origin", "*")
 	if s.otherHosts.Refuse(rw, r) {
@@ -276,7 +276,6 @@ func (s *Server) write(rw http.ResponseWriter, r *http.Request, w *writer, statu
 		head[name] = values[len(values)-1 : len(values) : len(values)]
 	}
 	set("Content-Type", mediaType)
-	set("Vary", "Accept-Encoding")
 	set("X-Content-Type-Options", "nosniff")
 	if !isPublic {
 		set("Cache-Control", "no-store")
@@ -291,20 +290,12 @@ func (s *Server) write(rw http.ResponseWriter, r *http.Request, w *writer, statu
 			return
 		}
 	}
-	body := w.b
-	if len(body) >= minGzipOctets && takesGzip(r) {
-		if z, ok := s.zippers.Get().(*zipper); ok {
-			defer s.zippers.Put(z)
-			body = z.compress(body)
-			set("Content-Encoding", "gzip")
-		}
-	}
-	set("Content-Length", strconv.Itoa(len(body)))
+	set("Content-Length", strconv.Itoa(len(w.b)))
 	rw.WriteHeader(status)
 	if r.Method == http.MethodHead {
 		return
 	}
-	if _, err := rw.Write(body); err != nil {
+	if _, err := rw.Write(w.b); err != nil {
 		s.cfg.Logger.Debug("answer not delivered", "error", err)
 	}
 }
@@ -313,19 +304,6 @@ func (s *Server) write(rw http.ResponseWriter, r *http.Request, w *writer, statu
 func isMatch(match []string, tag string) bool {
 	opaque := strings.TrimPrefix(tag, "W/")
 	return slices.ContainsFunc(match, func(value string) bool { return strings.TrimSpace(value) == "*" || strings.Contains(value, opaque) })
-}
-
-// takesGzip says whether the client takes a compressed answer (RFC 9110 section 12.5.3).
-func takesGzip(r *http.Request) bool {
-	for _, value := range r.Header["Accept-Encoding"] {
-		for coding := range strings.SplitSeq(value, ",") {
-			name, weight, hasWeight := strings.Cut(coding, ";")
-			if strings.EqualFold(strings.TrimSpace(name), "gzip") {
-				return !hasWeight || strings.Trim(strings.TrimPrefix(lower(strings.TrimSpace(weight)), "q="), "0.") != ""
-			}
-		}
-	}
-	return false
 }
 
 // tag is the entity tag: length and checksum of all but the time of the data, which passes without
@@ -340,33 +318,4 @@ func (w *writer) tag() string {
 	tag := append(make([]byte, 0, 24), `W/"`...)
 	tag = append(strconv.AppendInt(tag, int64(len(w.b)), 16), '-')
 	return string(append(strconv.AppendUint(tag, uint64(sum), 16), '"'))
-}
-
-// zipper compresses one answer at a time.
-type zipper struct {
-	out appender
-	z   *gzip.Writer
-}
-
-type appender struct{ b []byte }
-
-func (a *appender) Write(p []byte) (int, error) {
-	a.b = append(a.b, p...)
-	return len(p), nil
-}
-
-func newZipper() any {
-	z, err := gzip.NewWriterLevel(io.Discard, gzip.BestSpeed)
-	if err != nil {
-		return nil // the level is one of the package's own
-	}
-	return &zipper{z: z}
-}
-
-func (z *zipper) compress(body []byte) []byte {
-	z.out.b = z.out.b[:0]
-	z.z.Reset(&z.out)
-	_, _ = z.z.Write(body) // appending to memory does not fail
-	_ = z.z.Close()
-	return z.out.b
 }

@@ -40,14 +40,13 @@ func TestWhatClientsAccept(t *testing.T) {
 	}
 }
 
-// TestAddressesThatCannotBeRead get an answer of RDAP, and nobody waits for the rest of what is no request.
+// TestAddressesThatCannotBeRead are refused, and nobody waits for the rest of what is no request.
 func TestAddressesThatCannotBeRead(t *testing.T) {
 	config, pool := serverTLS(t)
 	w := newWorld(t, func(cfg *rdap.Config) { cfg.TLS = config })
 	w.run(t)
 	for sent, want := range map[string]string{
-		"GET /domain/%zz HTTP/1.1\r\nHost: x\r\n\r\n":                      `"errorCode":400`,
-		"HEAD /domain/%zz HTTP/1.1\r\nHost: x\r\n\r\n":                     "Content-Type: application/rdap+json",
+		"GET /domain/%zz HTTP/1.1\r\nHost: x\r\n\r\n":                      "HTTP/1.1 400 Bad Request",
 		"GET /domain/one.example HTTP/1.1\nHost: x\nConnection: close\n\n": `"ldhName":"one.example"`,
 		"GET /domain/one.example HTTP/1.0\r\n\r\n":                         `"href":"https://` + w.Addr().String() + `/domain/one.example"`,
 		"GARBAGE\r\n": "HTTP/1.1 400 Bad Request",

@@ -23,7 +23,7 @@ func (f *faulty) View(fn func(tx *store.ReadTx) error) error {
 	return f.Store.View(fn)
 }
 
-// TestPanicCostsOneConnection asks over both protocols, and as a browser does.
+// TestPanicCostsOneConnection asks over both protocols.
 func TestPanicCostsOneConnection(t *testing.T) {
 	config, pool := serverTLS(t)
 	state := &faulty{Store: newStore(t)}
@@ -31,33 +31,24 @@ func TestPanicCostsOneConnection(t *testing.T) {
 	w.run(t)
 	asked := uint64(0)
 	for _, isSecond := range []bool{false, true} {
-		for _, cookie := range []string{"", "a=b"} { // with one, the request is no plain lookup
-			client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: pool}, ForceAttemptHTTP2: isSecond}, Timeout: 20 * time.Second}
-			ask := func() (*http.Response, error) {
-				r, err := http.NewRequest(http.MethodGet, "https://"+w.Addr().String()+"/domain/one.example", nil)
-				if err != nil {
-					t.Fatal(err)
-				}
-				if cookie != "" {
-					r.Header.Set("Cookie", cookie)
-				}
-				return client.Do(r)
-			}
-			state.isFaulty.Store(true)
-			if response, err := ask(); err == nil {
-				t.Errorf("a fault of the program is answered %s", response.Status)
-			}
-			state.isFaulty.Store(false)
-			asked++
-			response, err := ask()
-			if err != nil {
-				t.Fatal(err)
-			}
-			if _ = response.Body.Close(); response.StatusCode != http.StatusOK {
-				t.Errorf("after the fault: %s", response.Status)
-			}
-			client.CloseIdleConnections()
+		client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: pool}, ForceAttemptHTTP2: isSecond}, Timeout: 20 * time.Second}
+		ask := func() (*http.Response, error) {
+			return client.Get("https://" + w.Addr().String() + "/domain/one.example")
 		}
+		state.isFaulty.Store(true)
+		if response, err := ask(); err == nil {
+			t.Errorf("a fault of the program is answered %s", response.Status)
+		}
+		state.isFaulty.Store(false)
+		asked++
+		response, err := ask()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _ = response.Body.Close(); response.StatusCode != http.StatusOK {
+			t.Errorf("after the fault: %s", response.Status)
+		}
+		client.CloseIdleConnections()
 	}
 	if got := w.Stats().Panics; got < asked { // a client may ask again by itself
 		t.Errorf("%d panics are counted, want %d at least", got, asked)

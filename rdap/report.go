@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
-	"compress/gzip"
 	"context"
 	"errors"
 	"net/http"
@@ -164,21 +163,12 @@ type report struct {
 	control *http.ResponseController
 	isHead  bool // the request is a HEAD request
 	begun   bool
-	// lines buffers the output before zip compresses it, and pieces buffers it afterwards. If the
-	// client does not accept gzip, zip is nil and the two are the same writer.
-	lines, pieces *bufio.Writer
-	zip           *gzip.Writer
+	lines   *bufio.Writer
 }
 
 func newReport(rw http.ResponseWriter, r *http.Request) *report {
 	out := &report{rw: rw, control: http.NewResponseController(rw), isHead: r.Method == http.MethodHead}
-	out.pieces = bufio.NewWriterSize(out, reportBytes)
-	out.lines = out.pieces
-	if takesGzip(r) {
-		if z, err := gzip.NewWriterLevel(out.pieces, gzip.BestSpeed); err == nil {
-			out.zip, out.lines = z, bufio.NewWriterSize(z, reportBytes)
-		}
-	}
+	out.lines = bufio.NewWriterSize(out, reportBytes)
 	return out
 }
 
@@ -189,10 +179,6 @@ func (o *report) begin() {
 	head.Set("Content-Disposition", `attachment; filename="`+domainsReport+`"`)
 	head.Set("Cache-Control", "no-store")
 	head.Set("X-Content-Type-Options", "nosniff")
-	head.Set("Vary", "Accept-Encoding")
-	if o.zip != nil {
-		head.Set("Content-Encoding", "gzip")
-	}
 	o.rw.WriteHeader(http.StatusOK)
 }
 
@@ -207,10 +193,7 @@ func (o *report) Write(p []byte) (int, error) {
 
 // close sends the rest.
 func (o *report) close() error {
-	if o.zip != nil {
-		if err := cmp.Or(o.lines.Flush(), o.zip.Close()); err != nil {
-			return err
-		}
-	}
-	return o.pieces.Flush()
+	err := o.lines.Flush()
+	_ = o.control.SetWriteDeadline(time.Now().Add(writeTimeout)) // for what is left to compress and send after the handler
+	return err
 }

@@ -2,13 +2,13 @@
 // own replica, as the gTLD response profile and technical implementation guide of February 2024 have
 // it, and shows the same on pages for people.
 //
-// Its own reader of requests gives 1.6 times the look-ups of net/http for the same processor time, and package nowait below it 1.25 times.
-//
 // Start with handler.go.
 package rdap
 
 import (
+	"bytes"
 	"cmp"
+	"compress/gzip"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -21,6 +21,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/klauspost/compress/gzhttp"
 
 	"cadastre/internal/openid"
 	"cadastre/internal/panics"
@@ -46,7 +48,6 @@ const (
 	maxStreams       = 64 // of one HTTP/2 connection
 	lookupCost       = 1
 	searchCost       = 10 // of a client's share
-	minGzipOctets    = 1024
 	maxPooledOctets  = 64 << 10
 	usualAnswerOctet = 4 << 10
 )
@@ -96,8 +97,8 @@ type Server struct {
 	redirect net.Listener // nil for none
 	counters counters
 	buffers  sync.Pool // of *writer
-	answers  sync.Pool // of *[]byte
-	zippers  sync.Pool // of *zipper
+	// compressing is serve, with gzip for the clients that accept it.
+	compressing http.Handler
 	// otherHosts share the port.
 	otherHosts webserver.OtherHosts
 	// refused counts connections, see Stats.
@@ -126,8 +127,13 @@ func New(cfg Config) (*Server, error) {
 		reports: shares.New[registry.RegistrarID](maxReports, 1, 0),
 	}
 	s.buffers.New = func() any { return &writer{b: make([]byte, 0, usualAnswerOctet), kept: &s.redactions} }
-	s.answers.New = func() any { return new([]byte) }
-	s.zippers.New = newZipper
+	// Pages are left out: the length of a compressed page could betray a secret in it.
+	compress, err := gzhttp.NewWrapper(gzhttp.ContentTypes([]string{mediaType, "application/json", "text/csv"}),
+		gzhttp.CompressionLevel(gzip.BestSpeed), gzhttp.EnableZstd(false))
+	if err != nil {
+		return nil, fmt.Errorf("set up the compression of RDAP: %w", err)
+	}
+	s.compressing = compress(http.HandlerFunc(s.serve))
 	return s, nil
 }
 
@@ -158,11 +164,11 @@ func (s *Server) Run(ctx context.Context) error {
 			}
 		})
 	}
-	rest := newHandedOver(s.listener)
-	secure := s.httpServer(resumed(s))
+	config := s.cfg.TLS.Clone()
+	config.NextProtos = []string{"h2", "http/1.1"}
+	secure := s.httpServer(keepingPlace(s))
 	servers := []*http.Server{secure}
-	run(func() error { return s.serveTLS(ctx, limitConnections(s.listener, &s.refused), rest) })
-	run(func() error { return secure.Serve(rest) })
+	run(func() error { return secure.Serve(tls.NewListener(limitConnections(s.listener, &s.refused), config)) })
 	running.Go(func() { s.limiter.Watch(ctx, s.cfg.Logger) })
 	if s.redirect != nil {
 		plain := s.httpServer(http.HandlerFunc(s.redirectToTLS))
@@ -194,14 +200,19 @@ func (s *Server) httpServer(handler http.Handler) *http.Server {
 	return &http.Server{
 		Handler: s.guarded(handler), ReadHeaderTimeout: readTimeout, ReadTimeout: readTimeout, WriteTimeout: writeTimeout, IdleTimeout: idleTimeout,
 		MaxHeaderBytes: maxHeaderOctets, HTTP2: &http.HTTP2Config{MaxConcurrentStreams: maxStreams},
-		ErrorLog: log.New(logWriter{s.cfg.Logger}, "", 0), ConnContext: withConn,
+		ErrorLog: log.New(logWriter{s.cfg.Logger}, "", 0), ConnContext: withConn, ConnState: s.noteHandshake,
 	}
 }
 
-// logWriter takes what net/http says of broken handshakes and connections: noise of the network.
+// logWriter takes what net/http says of broken handshakes and connections. That is noise of the network,
+// apart from a failure to accept and a fault of the program.
 type logWriter struct{ logger *slog.Logger }
 
 func (l logWriter) Write(p []byte) (int, error) {
-	l.logger.Debug("connection failed", "error", string(p))
+	level := slog.LevelDebug
+	if bytes.HasPrefix(p, []byte("http: Accept error")) || bytes.HasPrefix(p, []byte("http: panic")) {
+		level = slog.LevelWarn
+	}
+	l.logger.Log(context.Background(), level, "connection failed", "error", string(p))
 	return len(p), nil
 }

@@ -2,8 +2,6 @@ package rdap_test
 
 import (
 	"bufio"
-	"bytes"
-	"context"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -60,55 +58,15 @@ func (l *line) read(method string) (*http.Response, string) {
 	if err != nil {
 		l.t.Fatal(err)
 	}
-	if date, err := http.ParseTime(response.Header.Get("Date")); response.StatusCode != http.StatusBadRequest && (err != nil || time.Since(date) > time.Minute) {
+	if date, err := http.ParseTime(response.Header.Get("Date")); response.StatusCode == http.StatusOK && (err != nil || time.Since(date) > time.Minute) {
 		l.t.Errorf("the date is %q", response.Header.Get("Date"))
 	}
 	response.Header.Del("Date")
 	return response, string(body)
 }
 
-// TestPlainLookupsAreAnsweredAlike compares each with the same request that net/http answers because of one more header.
-func TestPlainLookupsAreAnsweredAlike(t *testing.T) {
-	config, pool := serverTLS(t)
-	w := newWorld(t, func(cfg *rdap.Config) { cfg.TLS = config })
-	w.run(t)
-	secure := &tls.Config{RootCAs: pool}
-	plain, other := dialLine(t, w, secure), dialLine(t, w, secure)
-	other.write("GET /help HTTP/1.1\r\nHost: x\r\n\r\n")
-	other.read(http.MethodGet)
-	tag := ""
-	for _, request := range []string{
-		"/domain/one.example", "/domain/ONE.example", "/domain/xn--bcher-kva.example", "/domain/one.thin", "/domain/held.example", "/domain/absent.example", "/domain/-.example",
-		"/domain/" + strings.Repeat("a", 64) + ".example", "/domain/a..example", "/nameserver/ns1.one.example", "/nameserver/absent.example", "/entity/292", "/entity/C1-EX", "/entity/nobody",
-		"/domain/one.example HTTP/1.1\r\nAccept-Encoding: gzip", "/domain/one.example HTTP/1.1\r\nIf-None-Match: TAG",
-	} {
-		request = "GET " + strings.Replace(request, "TAG", tag, 1)
-		if !strings.Contains(request, "HTTP/1.1") {
-			request += " HTTP/1.1"
-		}
-		plain.write(request + "\r\nHost: rdap.example\r\n\r\n")
-		other.write(request + "\r\nHost: rdap.example\r\nX-Other: 1\r\n\r\n")
-		got, body := plain.read(http.MethodGet)
-		want, wantBody := other.read(http.MethodGet)
-		if got.Status != want.Status || body != wantBody || len(got.Header) != len(want.Header) || got.ContentLength != want.ContentLength {
-			t.Errorf("%q is answered\n%s %v\n%s\nand not\n%s %v\n%s", request, got.Status, got.Header, body, want.Status, want.Header, wantBody)
-		}
-		for name := range want.Header {
-			if got.Header.Get(name) != want.Header.Get(name) {
-				t.Errorf("%q is answered with %s %q, not %q", request, name, got.Header.Get(name), want.Header.Get(name))
-			}
-		}
-		if tag == "" {
-			tag = got.Header.Get("Etag")
-		}
-	}
-	if tag == "" || w.Stats().Lookups["domain"] == 0 {
-		t.Errorf("the tag is %q, the counters are %+v", tag, w.Stats())
-	}
-}
-
-// TestLookupsAreHandedOver mixes plain lookups with other requests over one connection.
-func TestLookupsAreHandedOver(t *testing.T) {
+// TestRequestsShareAConnection mixes plain lookups with other requests over one connection.
+func TestRequestsShareAConnection(t *testing.T) {
 	config, pool := serverTLS(t)
 	w := newWorld(t, func(cfg *rdap.Config) { cfg.TLS = config })
 	w.run(t)
@@ -122,6 +80,7 @@ func TestLookupsAreHandedOver(t *testing.T) {
 		{"GET /domains?name=one* HTTP/1.1\r\nHost: x\r\n\r\n", http.MethodGet, 200},
 		{"GET /domain/one.example HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n\r\nbody", http.MethodGet, 200},
 		{"GET /domain/one.example HTTP/1.1\r\nHost: x\r\nX-Long: " + strings.Repeat("x", 8000) + "\r\n\r\n", http.MethodGet, 200},
+		{"GET /domain/one.example HTTP/1.1\r\nHost: x\r\nX-Long: " + strings.Repeat("x", 24<<10) + "\r\n\r\n", http.MethodGet, 431},
 		{"POST /domain/one.example HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n", http.MethodPost, 405},
 		{"GET /domain/one.example HTTP/1.1\r\nHost: x\r\nHost: y\r\n\r\n", http.MethodGet, 400},
 		{"GET /domain/one.example HTTP/1.1\r\n\r\n", http.MethodGet, 400},
@@ -179,31 +138,31 @@ func TestRefusedCertificatesAreLogged(t *testing.T) {
 	config, pool := serverTLS(t)
 	config.ClientAuth = tls.VerifyClientCertIfGiven
 	config.ClientCAs = pool
-	var log bytes.Buffer
-	w := newWorld(t, func(cfg *rdap.Config) { cfg.TLS, cfg.Logger = config, slog.New(slog.NewTextHandler(&log, nil)) })
+	log := make(logLines, 16)
+	w := newWorld(t, func(cfg *rdap.Config) { cfg.TLS, cfg.Logger = config, slog.New(slog.NewTextHandler(log, nil)) })
+	w.run(t)
 	own, _ := serverTLS(t) // of another authority
-	func() {
-		ctx, cancel := context.WithCancel(t.Context())
-		defer cancel()
-		w.Attach(listen(t, "127.0.0.1:0"), nil, nil)
-		done := make(chan error, 1)
-		go func() { done <- w.Run(ctx) }()
-		conn, err := tls.Dial("tcp", w.Addr().String(), &tls.Config{RootCAs: pool, GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-			return &own.Certificates[0], nil
-		}})
-		if err == nil { // with TLS 1.3 the client hears of it when it reads
-			_, _ = io.ReadAll(conn)
-			_, _ = io.ReadAll(conn.NetConn()) // the server sends the alert, then logs, then closes
-			_ = conn.Close()
-		}
-		cancel()
-		if err := <-done; err != nil {
-			t.Error(err)
-		}
-	}()
-	if !strings.Contains(log.String(), "client certificate refused") || !strings.Contains(log.String(), "CN=test") {
-		t.Errorf("the log says %q", log.String())
+	conn, err := tls.Dial("tcp", w.Addr().String(), &tls.Config{RootCAs: pool, GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+		return &own.Certificates[0], nil
+	}})
+	if err == nil { // with TLS 1.3 the client hears of it only when it reads
+		defer conn.Close()
 	}
+	select {
+	case said := <-log:
+		if !strings.Contains(said, "client certificate refused") || !strings.Contains(said, "CN=test") {
+			t.Errorf("the log says %q", said)
+		}
+	case <-time.After(20 * time.Second):
+		t.Error("the log says nothing")
+	}
+}
+
+type logLines chan string
+
+func (l logLines) Write(p []byte) (int, error) {
+	l <- string(p)
+	return len(p), nil
 }
 
 func TestPlainHTTPIsTurnedAway(t *testing.T) {
