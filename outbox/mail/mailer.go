@@ -49,7 +49,11 @@ func (d Directory) open(context.Context, Mailbox) (session, error) {
 func (Directory) begin(*message) error { return nil }
 
 func (d Directory) send(m *message) error {
-	return durable.WriteFile(filepath.Join(string(d), m.date.UTC().Format("20060102-150405-")+m.id+".eml"), m.encode(true), 0o600)
+	content, err := m.encode(true)
+	if err != nil {
+		return err
+	}
+	return durable.WriteFile(filepath.Join(string(d), m.date.UTC().Format("20060102-150405-")+m.id+".eml"), content, 0o600)
 }
 
 func (Directory) close() {}

@@ -247,11 +247,15 @@ func (s *smtpSession) send(m *message) error {
 }
 
 func (s *smtpSession) transfer(m *message) error {
+	content, err := m.encode(false)
+	if err != nil {
+		return err
+	}
 	w, err := s.client.Data()
 	if err != nil {
 		return err
 	}
-	if _, err := w.Write(m.encode(false)); err != nil {
+	if _, err := w.Write(content); err != nil {
 		return err
 	}
 	return w.Close()

@@ -52,7 +52,7 @@ func TestAnotherParserReadsWhatWasMeant(t *testing.T) {
 	defer s.close()
 	long, file := strings.Repeat("例え ", 30)+"end", bytes.Repeat([]byte{0, 255, '\n', '.'}, 100)
 	body := ".\n.leading dot\n" + strings.Repeat("ж=", 800) + "\n"
-	for subject, want := range map[string]string{long: long, "a\r\nBcc: x@y.test": "a Bcc: x@y.test", "=?utf-8?q?other?=": "=?utf-8?q?other?="} {
+	for subject, want := range map[string]string{long: long, "a\r\nBcc: x@y.test": "a Bcc: x@y.test", "=?utf-8?q?other?=": "=\u2060?utf-8?q?other?="} {
 		err := s.send(&message{
 			from: m.From, to: Mailbox{"Eve\r\nBcc: <x@y.test>", "eve@mail.test"}, id: "1", language: "en", subject: subject, body: body,
 			attachments: []Attachment{{"Rechnung ü.pdf", "application/pdf", file}, {"a.xml", "application/xml", []byte("<a/>")}},
@@ -77,6 +77,7 @@ func TestAnotherParserReadsWhatWasMeant(t *testing.T) {
 func FuzzHeaders(f *testing.F) {
 	f.Add("Jane\r\nBcc: x@y.test", "jane@mail.test")
 	f.Add("Müller, \"J\" =?", "jürg@bücher.test")
+	f.Add(`Müller \ Söhne`, "a@b.test")
 	f.Add("", "a@b.test>\r\nRCPT TO:<c@d.test")
 	f.Fuzz(func(t *testing.T, text, typed string) {
 		address, err := registry.ParseMailAddress(typed)
@@ -84,14 +85,18 @@ func FuzzHeaders(f *testing.F) {
 			address = "a@b.test"
 		}
 		m := &message{from: Mailbox{Address: "n@nic.example"}, to: Mailbox{text, address}, id: "1", language: "en", subject: text, body: "body"}
-		parsed, err := netmail.ReadMessage(bytes.NewReader(m.encode(false)))
+		content, err := m.encode(false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		parsed, err := netmail.ReadMessage(bytes.NewReader(content))
 		if err != nil {
 			t.Fatal(err)
 		}
 		to, err := parsed.Header.AddressList("To")
 		subject, _ := new(mime.WordDecoder).DecodeHeader(parsed.Header.Get("Subject"))
 		body, _ := io.ReadAll(parsed.Body)
-		if err != nil || len(to) != 1 || to[0].Address != address || len(parsed.Header) != 10 || subject != oneLine(text, maxHeaderChars) || string(body) != "body" {
+		if err != nil || len(to) != 1 || to[0].Address != address || len(parsed.Header) != 10 || subject != headerText(text) || string(body) != "body" {
 			t.Errorf("%v: %q %q", err, parsed.Header, body)
 		}
 	})

@@ -23,7 +23,8 @@ logging.disable(logging.CRITICAL)
 
 
 def text(value: object) -> str:
-    return str(value).encode("utf-8", "surrogateescape").decode("utf-8", "replace")
+    # Python 3.11 keeps the blank before a value that begins on the line after its name.
+    return str(value).removeprefix(" ").encode("utf-8", "surrogateescape").decode("utf-8", "replace")
 
 
 class Handler:
