@@ -139,9 +139,6 @@ func (f *File) read(content []byte, o Options) error {
 	if len(content) > MaxBytes {
 		return fmt.Errorf("the file has more than %d bytes: export a shorter period", MaxBytes)
 	}
-	if bytes.HasPrefix(content, []byte("PK\x03\x04")) {
-		return errors.New("the file is a ZIP archive or a spreadsheet: unpack it, or save it as CSV")
-	}
 	text, err := decode(content, o)
 	switch start := strings.TrimSpace(text); {
 	case err != nil:

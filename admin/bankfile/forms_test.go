@@ -62,7 +62,7 @@ func TestUnknownStatusIsRefusedWithAWayOut(t *testing.T) {
 
 func TestFilesThatASpreadsheetHasChanged(t *testing.T) {
 	for text, want := range map[string]string{
-		"date;amount;text;id\n2027-01-04;5;x;1,23457E+15\n": "a spreadsheet has rounded", "PK\x03\x04\x14": "save it as CSV",
+		"date;amount;text;id\n2027-01-04;5;x;1,23457E+15\n": "a spreadsheet has rounded", "PK\x03\x04\x14\x00": "save the sheet as CSV",
 	} {
 		if got := readOne(text, bankfile.Options{Currency: "EUR", Unchecked: true}); !strings.Contains(got, want) {
 			t.Errorf("%q: %s", text, got)

@@ -1,7 +1,6 @@
 package textfile
 
 import (
-	"bufio"
 	"bytes"
 	"fmt"
 	"io"
@@ -11,29 +10,21 @@ import (
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/encoding/ianaindex"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 )
-
-// sampleBytes is how much of a file is examined to see whether it is UTF-8 after all.
-const sampleBytes = 64 << 10
 
 // Legacy returns the encoding with the given name, or nil for the encodings that Reader recognises
 // by itself.
 func Legacy(name string) (encoding.Encoding, error) {
-	plain := strings.NewReplacer("-", "", "_", "", " ", "").Replace(strings.ToLower(name))
-	switch plain {
+	switch strings.ReplaceAll(strings.ToLower(name), "-", "") {
 	case "", "utf8", "utf8mb4", "utf16", "utf16le", "utf16be", "ascii", "usascii":
 		return nil, nil
 	}
-	for _, spelling := range []string{name, plain, strings.NewReplacer("windows", "cp", "win", "cp").Replace(plain)} {
-		// As in browsers, and as Windows writes it, ISO-8859-1 stands for Windows-1252.
-		if found, err := htmlindex.Get(spelling); err == nil && found != encoding.Replacement {
-			return found, nil
-		}
-		if found, err := ianaindex.IANA.Encoding(spelling); err == nil && found != nil {
-			return found, nil
-		}
+	// As in browsers, and as Windows writes it, ISO-8859-1 stands for Windows-1252.
+	if found, err := htmlindex.Get(name); err == nil && found != encoding.Replacement {
+		return found, nil
+	}
+	if found, err := ianaindex.IANA.Encoding(name); err == nil && found != nil { // the code pages of DOS
+		return found, nil
 	}
 	return nil, fmt.Errorf("the encoding %q is not known; examples are utf-8, windows-1250, iso-8859-2, koi8-r, cp850 and shift_jis", name)
 }
@@ -54,24 +45,29 @@ func readerIn(r io.Reader, name, howToName string) (io.Reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	buffered := bufio.NewReaderSize(r, sampleBytes)
-	decoder := guess(buffered)
-	check := &plainText{line: 1, wrong: EncodingError{howToName: howToName, format: binaryFormat(buffered)}}
-	if legacy != nil {
-		if sample, _ := buffered.Peek(sampleBytes); isUnmarkedUTF8(sample) { // a failure shows when it is read
-			return nil, fmt.Errorf("the text is in UTF-8, and would be garbled if it were read as %s: name no encoding for it", name)
-		}
-		decoder = legacy.NewDecoder()
-		check.wrong.named = name
+	if legacy == nil {
+		return decode(r, nil, EncodingError{howToName: howToName}), nil
 	}
-	return transform.NewReader(buffered, transform.Chain(unicode.BOMOverride(decoder), check)), nil
+	content, err := io.ReadAll(r) // its only letter beyond ASCII may be its last
+	if err != nil {
+		return nil, err
+	}
+	if isUnmarkedUTF8(content) {
+		return nil, fmt.Errorf("the text is in UTF-8, and would be garbled if it were read as %s: name no encoding for it", name)
+	}
+	return decode(bytes.NewReader(content), legacy, EncodingError{named: name, howToName: howToName}), nil
 }
 
-// isUnmarkedUTF8 reports whether the sample has no byte-order mark and is valid UTF-8 with
-// characters beyond ASCII. A text in another encoding is hardly ever that by chance.
-func isUnmarkedUTF8(sample []byte) bool {
-	if len(sample) == sampleBytes { // it may end within a character
-		sample = sample[:bytes.LastIndexAny(sample, "\r\n")+1]
+// isUnmarkedUTF8 reports whether the content has no byte-order mark, and most of its lines with bytes
+// beyond ASCII are valid UTF-8. A text in another encoding is hardly ever that by chance.
+func isUnmarkedUTF8(content []byte) bool {
+	valid, invalid := 0, 0
+	for line := range bytes.Lines(content) {
+		if !utf8.Valid(line) {
+			invalid++
+		} else if utf8.RuneCount(line) < len(line) {
+			valid++
+		}
 	}
-	return utf8.Valid(sample) && utf8.RuneCount(sample) < len(sample) && !bytes.HasPrefix(sample, []byte("\ufeff"))
+	return valid > invalid && !bytes.HasPrefix(content, []byte("\ufeff"))
 }

@@ -11,7 +11,7 @@ import (
 func TestNamedEncodings(t *testing.T) {
 	for _, tt := range []struct{ name, saved, want string }{
 		{"windows-1250", "Plze\xf2\r\n", "Plzeň\n"},
-		{"WIN1250", "\x8akoda", "Škoda"},
+		{"CP1250", "\x8akoda", "Škoda"},
 		{"ISO_8859-2", "\xa9koda", "Škoda"},
 		{"latin1", "\x80 \xfc", "€ ü"},
 		{"cp850", "K\x94ln", "Köln"},
@@ -20,6 +20,10 @@ func TestNamedEncodings(t *testing.T) {
 		{"windows-1250", "\ufeffŠkoda", "Škoda"},
 		{"UTF-8", "Škoda", "Škoda"},
 		{"windows-1250", "Škoda", "the text is in UTF-8, and would be garbled if it were read as windows-1250: name no encoding for it"},
+		{"latin1", strings.Repeat("plain\n", 20000) + "Köln", "the text is in UTF-8, and would be garbled if it were read as latin1: name no encoding for it"},
+		{"latin1", "Köln\nZürich\nM\xfcnchen\n", "the text is in UTF-8, and would be garbled if it were read as latin1: name no encoding for it"},
+		{"windows-1253", "a\n\xaa", "line 2 is not text in windows-1253: save the file as UTF-8, or give its encoding, as in --encoding windows-1252"},
+		{"ascii", "K\xf6ln", "line 1 is not text in UTF-8 or UTF-16: save the file as UTF-8, or give its encoding, as in --encoding windows-1252"},
 		{"", "a\n\x8akoda", "line 2 is not text in UTF-8 or UTF-16: save the file as UTF-8, or give its encoding, as in --encoding windows-1252"},
 		{"", "PK\x03\x04\x14\x00", "the file is a spreadsheet or a ZIP archive: save the sheet as CSV in UTF-8, or unpack the archive"},
 		{"latin1", "\x1f\x8b\x08\x00", "the file is compressed with gzip: unpack it first"},
@@ -34,7 +38,7 @@ func TestNamedEncodings(t *testing.T) {
 			got = []byte(err.Error())
 		}
 		if string(got) != tt.want {
-			t.Errorf("%q in %s: %q, want %q", tt.saved, tt.name, got, tt.want)
+			t.Errorf("%.40q in %s: %.200q, want %q", tt.saved, tt.name, got, tt.want)
 		}
 	}
 }

@@ -38,10 +38,14 @@ func (e *EncodingError) Error() string {
 
 // Reader returns the text of r in UTF-8, without a byte-order mark and with lines that end in \n.
 // Reading a text in another encoding fails with an *EncodingError.
-func Reader(r io.Reader) io.Reader {
+func Reader(r io.Reader) io.Reader { return decode(r, nil, EncodingError{}) }
+
+// decode reads a text without a byte-order mark in the legacy encoding, unless that is nil.
+func decode(r io.Reader, legacy encoding.Encoding, wrong EncodingError) io.Reader {
 	buffered := bufio.NewReader(r)
-	return transform.NewReader(buffered,
-		transform.Chain(unicode.BOMOverride(guess(buffered)), &plainText{line: 1, wrong: EncodingError{format: binaryFormat(buffered)}}))
+	wrong.format = binaryFormat(buffered)
+	unmarked := cmp.Or(legacy, guess(buffered))
+	return transform.NewReader(buffered, transform.Chain(unicode.BOMOverride(unmarked.NewDecoder()), &plainText{line: 1, wrong: wrong}))
 }
 
 // Text converts content as Reader does.
@@ -76,17 +80,17 @@ func binaryFormat(r *bufio.Reader) string {
 	}
 }
 
-// guess returns the decoder of a text without a byte-order mark. Where every other byte is 0, it is
+// guess returns the encoding of a text without a byte-order mark. Where every other byte is 0, it is
 // UTF-16.
-func guess(r *bufio.Reader) transform.Transformer {
+func guess(r *bufio.Reader) encoding.Encoding {
 	start, _ := r.Peek(4) // a failure shows when it is read
 	switch {
 	case len(start) < 2 || (start[0] == 0) == (start[1] == 0):
-		return encoding.Nop.NewDecoder()
+		return encoding.Nop
 	case start[0] == 0:
-		return unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewDecoder()
+		return unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)
 	default:
-		return unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewDecoder()
+		return unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)
 	}
 }
 

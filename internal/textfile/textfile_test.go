@@ -47,6 +47,7 @@ func TestText(t *testing.T) {
 		"Latin 1":      "one\ntwo\nM\xfcller\n",
 		"zeros":        "one\ntwo\nx\x00y",
 		"cut in two":   "one\r\ntwo\r\n\xc3",
+		"half a pair":  "\xff\xfe" + utf16("one\ntwo\n", false) + "\x00\xd8a\x00",
 		"damaged once": "one\ntwo\n\ufffd\n",
 	} {
 		_, err := textfile.Text([]byte(saved))
