@@ -6,6 +6,8 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+
+	"github.com/google/renameio/v2"
 )
 
 // File is a file to write into a directory.
@@ -30,20 +32,17 @@ func WriteFile(path string, content []byte, mode os.FileMode) error {
 	return WriteFiles(filepath.Dir(path), []File{{Name: filepath.Base(path), Content: content, Mode: mode}})
 }
 
+// replaceFile does not use renameio.WriteFile, which would keep the mode of the old file, so that a
+// new secret might be readable by all, and would write the content into the directory for temporary files.
 func replaceFile(dir string, f File) error {
-	tmp, err := os.CreateTemp(dir, "."+f.Name+".*") // made with mode 0600
+	tmp, err := renameio.NewPendingFile(filepath.Join(dir, f.Name), renameio.WithTempDir(dir), renameio.WithStaticPermissions(f.Mode))
 	if err != nil {
 		return err
 	}
-	_, err = tmp.Write(f.Content)
-	err = errors.Join(err, tmp.Chmod(f.Mode), tmp.Sync(), tmp.Close())
-	if err == nil {
-		err = os.Rename(tmp.Name(), filepath.Join(dir, f.Name))
+	if _, err = tmp.Write(f.Content); err == nil {
+		err = tmp.CloseAtomicallyReplace()
 	}
-	if err != nil {
-		return errors.Join(err, os.Remove(tmp.Name()))
-	}
-	return nil
+	return errors.Join(err, tmp.Cleanup())
 }
 
 // SyncDir flushes a directory to disk, so that the creation, renaming and removal of its files
