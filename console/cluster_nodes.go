@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
 	"cadastre/registry"
@@ -67,7 +69,7 @@ func (c *clusterState) memberStats(req *request, hour *clusterpb.NodeHour) []cel
 	if m == nil {
 		return slices.Repeat([]cell{{Text: "–"}}, 5)
 	}
-	disk := cell{Text: formatBytes(m.GetDiskFreeBytes()), Class: "nw"}
+	disk := cell{Text: humanize.Bytes(m.GetDiskFreeBytes()), Class: "nw"}
 	if m.GetDiskBytes() > 0 {
 		disk.Text = fmt.Sprintf("%d %%", m.GetDiskFreeBytes()*100/m.GetDiskBytes())
 	}
@@ -93,15 +95,6 @@ func (c *clusterState) memberStats(req *request, hour *clusterpb.NodeHour) []cel
 		answers = float64(last.GetDnsAnswers()) * 1e3 / float64(max(1, last.GetCoveredMs()))
 	}
 	return []cell{{Text: formatCount(c.behind(m))}, disk, certificate, {Text: formatCount(m.GetEppSessions())}, {Text: formatFigure(answers)}}
-}
-
-func formatBytes(n uint64) string {
-	size := float64(n) / 1e3
-	unit := 0
-	for ; size >= 1000 && unit < 3; unit++ {
-		size /= 1e3
-	}
-	return formatFigure(size) + []string{" kB", " MB", " GB", " TB"}[unit]
 }
 
 // readNode returns the state of the cluster, and the index among its members of the node that the
@@ -133,7 +126,7 @@ func showNode(req *request) error {
 		{"Raft", m.GetRaftAddress()}, {"gRPC", m.GetGrpcAddress()}, {"EPP", m.GetEppAddress()}, {"DNS", m.GetDnsAddress()}}
 	if heard != nil {
 		attrs = append(attrs, [][2]string{{"Changes held", formatCount(heard.GetAppliedIndex())}, {"EPP sessions", formatCount(heard.GetEppSessions())},
-			{"Disk free", formatBytes(heard.GetDiskFreeBytes())}, {"Disk write latency", formatFigure(float64(heard.GetAppendMicroseconds())/1e3) + " ms"}}...)
+			{"Disk free", humanize.Bytes(heard.GetDiskFreeBytes())}, {"Disk write latency", formatFigure(float64(heard.GetAppendMicroseconds())/1e3) + " ms"}}...)
 	}
 	attrs = append(attrs, c.locationAttributes(m, heard.GetLocation())...)
 	for _, certificate := range heard.GetCertificates() {

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/dustin/go-humanize"
+
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
@@ -125,7 +127,7 @@ func (c *clusterState) backupJobs() (all []job) {
 			file:   cell{Text: filepath.Base(cmp.Or(state.GetFile(), "None")), Value: state.GetFile(), Class: "m brk"},
 			result: cell{Text: "The first one is being saved", Class: "st wait"}}
 		if last := timeOfMs(state.GetLastAtMs()); !last.IsZero() {
-			d.result, d.size = cell{Text: upperFirst(c.zone.near(last, c.now)) + ", read back and whole", Class: "st"}, formatBytes(state.GetBytes())
+			d.result, d.size = cell{Text: upperFirst(c.zone.near(last, c.now)) + ", read back and whole", Class: "st"}, humanize.Bytes(state.GetBytes())
 			if at := timeOfMs(state.GetStateAtMs()); !at.IsZero() && last.Sub(at).Abs() > health.StaleBackup {
 				d.result = cell{Text: "The last one has the data of " + c.zone.minute(at), Class: "st warn"}
 			} else if c.now.Sub(last).Abs() > health.BackupWarning {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"cadastre/escrow"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -22,7 +24,7 @@ func escrowJobs(tz timeZone, tx *store.ReadTx, tld *registry.TLD) (all []job) {
 		d := job{name: "Escrow", of: name, next: tz.near(s.Next, tx.Now()), result: cell{Text: "None was due yet", Class: "st wait"},
 			file: cell{Text: "Deposits for " + s.Recipient.To, Value: s.Recipient.To, URL: pathTo("reports", name, "deposits"), Class: "brk"}}
 		if s.Last != nil {
-			d.result, d.size = depositResult(tz, tx, s.Last), formatBytes(s.Last.Upload.Octets)
+			d.result, d.size = depositResult(tz, tx, s.Last), humanize.Bytes(s.Last.Upload.Octets)
 		}
 		if len(s.Open) > 0 {
 			d.result = depositResult(tz, tx, s.Open[0])
@@ -81,7 +83,7 @@ func listDeposits(req *request) (*list, error) {
 				l.Rows = append(l.Rows,
 					row{Key: day, Cells: []cell{{Text: d.Day.Format(dayLayout), Value: day, Class: "nw"},
 						{Text: string(d.Type)}, {Text: d.To, Class: "m brk"}, depositResult(req.zone, tx, d),
-						{Text: formatBytes(d.Upload.Octets), Value: fmt.Sprint(d.Upload.Octets), Class: "nw"}, {Text: d.Node},
+						{Text: humanize.Bytes(d.Upload.Octets), Value: fmt.Sprint(d.Upload.Octets), Class: "nw"}, {Text: d.Node},
 						{Text: "Resend", Class: "nw", URL: withQuery(pathTo("reports", name, "deposits", "send"), "date", day, "preview", "1")}}})
 				return len(l.Rows) < end
 			})

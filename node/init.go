@@ -7,9 +7,9 @@ import (
 	"io"
 	"time"
 
+	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
 
-	"cadastre/cluster/identity"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/raftnode"
@@ -202,7 +202,7 @@ func TryInit(commands ...*fsmpb.Command) (err error) {
 	cfg := &Config{NodeID: "n1", Raft: RaftConfig{Listen: "127.0.0.1:7946"}, GRPC: GRPCConfig{Listen: "127.0.0.1:7947"}}
 	now := time.Now()
 	machine := fsm.New(st)
-	first := firstCommand(cfg, identity.NewClusterID(), Clock{Mode: registry.ClockSystem, Start: now})
+	first := firstCommand(cfg, uuid.NewString(), Clock{Mode: registry.ClockSystem, Start: now})
 	for i, command := range append([]*fsmpb.Command{first}, commands...) {
 		data, err := proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: now.UnixMilli(), Commands: []*fsmpb.Command{command}})
 		if err != nil {

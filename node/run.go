@@ -8,8 +8,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/coreos/go-systemd/v22/daemon"
+
 	"cadastre/cluster"
-	"cadastre/internal/sdnotify"
 	"cadastre/zone/publisher"
 )
 
@@ -83,7 +84,7 @@ func (n *node) run(ctx context.Context) error {
 		n.keepDNS(ctx, end.err, dnsFailed, edges, lead, base)
 	}
 	n.isExiting.Store(true)
-	n.notifySystemd(sdnotify.Stopping)
+	n.notifySystemd(daemon.SdNotifyStopping)
 	service.EndWaits()
 	if end.atOnce {
 		return end.err

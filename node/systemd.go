@@ -3,7 +3,7 @@ package node
 import (
 	"context"
 
-	"cadastre/internal/sdnotify"
+	"github.com/coreos/go-systemd/v22/daemon"
 )
 
 // StayDownError is a reason why a node must not be restarted before an operator has acted.
@@ -16,8 +16,8 @@ func (e *StayDownError) Unwrap() error { return e.Reason }
 
 // notifySystemd sends the node's state to the service manager. A failure is only logged.
 func (n *node) notifySystemd(state string) {
-	if err := sdnotify.Send(state); err != nil {
-		n.logger.Warn("could not report the node's status to the service manager", "error", err)
+	if _, err := daemon.SdNotify(false, state); err != nil {
+		n.logger.Warn("could not report the node's status to the service manager", "state", state, "error", err)
 	}
 }
 
@@ -27,16 +27,16 @@ func (n *node) serveSystemd(ctx context.Context) error {
 	if !n.awaitServing(ctx) {
 		return nil
 	}
-	n.notifySystemd(sdnotify.Ready)
+	n.notifySystemd(daemon.SdNotifyReady)
 	running := *n.cfg
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-n.hangups:
-			n.notifySystemd(sdnotify.Reloading)
+			n.notifySystemd(daemon.SdNotifyReloading)
 			n.reload(&running)
-			n.notifySystemd(sdnotify.Ready)
+			n.notifySystemd(daemon.SdNotifyReady)
 		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize"
+
 	"cadastre/registry"
 )
 
@@ -137,13 +139,5 @@ func withRows(tables ...Table) []Table {
 	return slices.DeleteFunc(tables, func(t Table) bool { return len(t.Rows) == 0 })
 }
 
-// FormatBytes writes a size with about three digits, such as 114 kB or 1.5 GB.
-func FormatBytes(bytes int64) string {
-	size := float64(bytes)
-	units := []string{"bytes", "kB", "MB", "GB", "TB"}
-	for size >= 999.5 && len(units) > 1 {
-		size = size / 1000
-		units = units[1:]
-	}
-	return fmt.Sprintf("%.3g %s", size, units[0])
-}
+// FormatBytes writes a size that is not negative, such as 114 kB or 1.5 GB.
+func FormatBytes(bytes int64) string { return humanize.Bytes(uint64(bytes)) }

@@ -17,6 +17,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/google/uuid"
+
 	"cadastre/internal/durable"
 )
 
@@ -58,7 +60,7 @@ type CA struct {
 // authority is an error and stays as it is.
 func InitCA(dir, clusterID string) (*CA, error) {
 	if clusterID == "" {
-		clusterID = NewClusterID()
+		clusterID = uuid.NewString()
 	}
 	if err := checkClusterID(clusterID); err != nil {
 		return nil, err

@@ -1,7 +1,6 @@
 package identity
 
 import (
-	"crypto/rand"
 	"crypto/sha256"
 	"crypto/x509"
 	"fmt"
@@ -132,16 +131,6 @@ func checkClusterID(id string) error {
 		}
 	}
 	return nil
-}
-
-// NewClusterID returns a random cluster id in the form of a UUID version 4 (RFC 9562
-// section 5.4).
-func NewClusterID() string {
-	var b [16]byte
-	_, _ = rand.Read(b[:]) // never fails: crypto/rand ends the process instead
-	b[6] = b[6]&0x0f | 0x40
-	b[8] = b[8]&0x3f | 0x80
-	return fmt.Sprintf("%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:])
 }
 
 // Fingerprint returns the SHA-256 of the certificate's DER form, the value by which a

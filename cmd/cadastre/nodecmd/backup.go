@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -169,10 +170,10 @@ func backupText(info *backup.Info) string {
 		{"term", strconv.FormatUint(info.AppliedTerm, 10)},
 		{"state hash", info.StateHash},
 		{"program", info.ProgramVersion},
-		{"archive", fmt.Sprintf("%s in %d files", sizeText(float64(info.ArchiveBytes)), len(info.Files))},
+		{"archive", fmt.Sprintf("%s in %d files", humanize.Bytes(uint64(info.ArchiveBytes)), len(info.Files))},
 	}
 	if info.Increment != nil {
-		rows = append(rows, []string{"new in it", sizeText(float64(info.Increment.WrittenBytes))})
+		rows = append(rows, []string{"new in it", humanize.Bytes(uint64(info.Increment.WrittenBytes))})
 	}
 	if info.Node != "" {
 		rows = append(rows, []string{"saved by", info.Node})
@@ -187,13 +188,4 @@ func staleText(info *backup.Info) string {
 	}
 	return fmt.Sprintf("\nWarning: it has no change after %s, which is %s before it was taken. The node was behind, or a clock was wrong.",
 		info.StateAt.Format(time.RFC3339), info.TakenAt.Sub(info.StateAt).Round(time.Second))
-}
-
-// sizeText writes a number of bytes with about three digits, such as 114 kB or 1.5 GB.
-func sizeText(bytes float64) string {
-	units := []string{"bytes", "kB", "MB", "GB", "TB"}
-	for bytes >= 999.5 && len(units) > 1 {
-		bytes, units = bytes/1000, units[1:]
-	}
-	return fmt.Sprintf("%.3g %s", bytes, units[0])
 }

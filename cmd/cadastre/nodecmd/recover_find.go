@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 	"golang.org/x/sync/errgroup"
 
@@ -125,7 +126,7 @@ func foundRows(found *offsite.Found) [][]string {
 		{"data as of", ageText(info.StateAt)},
 		{"signed by", "node " + info.Node},
 		{"program", info.ProgramVersion},
-		{"size", sizeText(float64(found.Bytes()))},
+		{"size", humanize.Bytes(uint64(found.Bytes()))},
 		{"DNSSEC keys", listText(keyNames(found.Keys))},
 	}
 	if at := found.Copy.RestoredAt; !at.IsZero() {

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"cadastre/backup/offsite"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
@@ -43,7 +45,7 @@ func (s *setup) restoreCluster(ctx context.Context, commands []*fsmpb.Command) e
 		command.Actor = nil // the restore's own actor needs no role and no second person
 	}
 	plan := s.file.Restore
-	s.app.Printf("Fetching %s from %s.\n", sizeText(float64(plan.Bytes())), plan.Storage.Destination)
+	s.app.Printf("Fetching %s from %s.\n", humanize.Bytes(uint64(plan.Bytes())), plan.Storage.Destination)
 	return s.withLog(func(cfg *node.Config, log io.Writer) error {
 		report, err := node.RestoreCopy(ctx, cfg, plan, log, commands...)
 		if err != nil {
