@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"cadastre/internal/devcluster"
-	"cadastre/registry"
 	"cadastre/store"
 )
 
@@ -42,7 +41,7 @@ func TestStoryNamesAreLockedAtLevel6(t *testing.T) {
 	must(t, s.Stop())
 	state, err := store.Open(filepath.Join(s.info.Nodes[0].Data, "store"))
 	must(t, err)
-	must(t, state.Update(func(tx *store.Tx) error { tx.SetFeatureLevel(registry.Level6); tx.Keep(); return nil }))
+	must(t, state.Update(func(tx *store.Tx) error { tx.SetFeatureLevel(6); tx.Keep(); return nil }))
 	must(t, state.Close())
 	s.Cluster, err = devcluster.Start(t.Context(), s.config)
 	must(t, err)

@@ -78,7 +78,7 @@ func newLocalRegistryAt(t testing.TB, level uint32) *localRegistry {
 	}}})
 	policy := func(tld string) *fsmpb.TLDPolicy {
 		p := testPolicy(tld)
-		p.NoSacrificialDomain = level >= registry.Level5 // which is what no field meant before
+		p.NoSacrificialDomain = level >= 5 // which is what no field meant before
 		return p
 	}
 	for _, tld := range []string{"example", "other"} {

@@ -123,7 +123,7 @@ func TestWhatWaitedAtLevel6IsStillBound(t *testing.T) {
 		false: {registry.ProposalApproved, registry.ProposalApproved},
 		true:  {registry.ProposalFailed, registry.ProposalVoid},
 	} {
-		s := scenario{newWorldAt(t, registry.Level6)}
+		s := scenario{newWorldAt(t, 6)}
 		s.setPolicy(`"approval": {"needed_for": [3]}`)
 		s.do(`operator registrar_create {"id": "reg-a", "roid": "RA", "currency": "EUR", "tlds": ["example"], "opening_deposit_minor": 100000}`)
 		s.doAll([]string{"reg-a contact_create @contact.json", contactNamed("reg-a", "c-new", "Bert Buyer")})

@@ -178,7 +178,7 @@ func TestCreateThatPurges(t *testing.T) {
 }
 
 func TestCreateWaitsForThePurgeAtLevel5(t *testing.T) {
-	s := scenario{newWorldAt(t, registry.Level5)}
+	s := scenario{newWorldAt(t, 5)}
 	s.do(`operator tld_put @tld.json {"registrant_required": false, "add_grace_days": 0}`)
 	s.do(`operator registrar_create {"id": "reg-b", "roid": "RB", "currency": "EUR", "tlds": ["example"], "opening_deposit_minor": 9000}`)
 	s.do("%s", catch("old.example"))

@@ -109,7 +109,7 @@ func TestKeptTextsWaitForTheLastCase(t *testing.T) {
 
 // TestErasureInTheBooks also erases rows of level 6 while their index is still being filled.
 func TestErasureInTheBooks(t *testing.T) {
-	for _, level := range []uint32{registry.Level6, registry.MaxFeatureLevel} {
+	for _, level := range []uint32{6, registry.MaxFeatureLevel} {
 		t.Run(fmt.Sprint("booked at level ", level), func(t *testing.T) {
 			w := newJaneWorld(t, level, `@tld.json`)
 			w.must(billingSettings + `}`)

@@ -170,7 +170,7 @@ func (w *world) roidOf(id registry.ContactID) (roid registry.ROID) {
 
 // TestErasureLeavesNoMarker also erases what level 5 wrote, which has none of the indexes.
 func TestErasureLeavesNoMarker(t *testing.T) {
-	for _, level := range []uint32{registry.Level5, registry.MaxFeatureLevel} {
+	for _, level := range []uint32{5, registry.MaxFeatureLevel} {
 		t.Run(fmt.Sprint("written at level ", level), func(t *testing.T) {
 			w := newJaneWorld(t, level, `@tld_launch.json {"contacts_at_transfer": 2}`)
 			w.quoteJaneEverywhere()

@@ -266,7 +266,7 @@ func largeHolder(t *testing.T, level uint32) *world {
 }
 
 func TestLastNameOfALargeHolderIsDue(t *testing.T) {
-	for _, level := range []uint32{registry.Level6, registry.MaxFeatureLevel} {
+	for _, level := range []uint32{6, registry.MaxFeatureLevel} {
 		w := largeHolder(t, level)
 		w.must(fmt.Sprintf(`operator feature_level_raise {"level": %d}`, registry.MaxFeatureLevel))
 		w.onDay(1)

@@ -14,7 +14,7 @@ import (
 // leaves those names with the contacts of their former registrar.
 func TestContactsAreCopiedAfterARestore(t *testing.T) {
 	const names, fitting, commandsBefore = 40, 35, 36
-	for level, want := range map[uint32]int{registry.Level5: names - fitting, registry.LevelLongPlaces: 0} {
+	for level, want := range map[uint32]int{5: names - fitting, registry.LevelLongPlaces: 0} {
 		w := newWorldAt(t, level)
 		w.must("operator tld_put @tld_copy.json")
 		for i, id := range []string{"reg-a", "reg-b"} {

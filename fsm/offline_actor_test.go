@@ -17,7 +17,7 @@ func asOffline(c *fsmpb.Command) *fsmpb.Command {
 // TestOfflineActor: whoever has the data directory needs no role and no second person, but only for
 // the commands of a restore. A member of staff of the same name gains nothing.
 func TestOfflineActor(t *testing.T) {
-	w := newWorldAt(t, registry.Level5)
+	w := newWorldAt(t, 5)
 	w.must(`operator tld_put @tld.json`)
 	for _, name := range []string{"operator", "bob"} {
 		w.must(`operator person_set {"name": "` + name + `", "roles": [2, 3, 4, 5]}`)

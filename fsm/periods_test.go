@@ -155,7 +155,7 @@ func TestRestoreChargesOnlyWhatWasAgreed(t *testing.T) {
 
 // TestRaisingTheLevelProtectsWhatWasLockedOrFrozen begins at level 5, which knew no paused periods.
 func TestRaisingTheLevelProtectsWhatWasLockedOrFrozen(t *testing.T) {
-	s := scenario{newWorldAt(t, registry.Level5)}
+	s := scenario{newWorldAt(t, 5)}
 	s.do("operator tld_put @tld.json")
 	s.do("operator tld_put @tld_third.json")
 	s.do(`operator registrar_create {"id": "reg-a", "roid": "RA", "currency": "EUR", "tlds": ["example", "third"], "opening_deposit_minor": 100000}`)
@@ -288,7 +288,7 @@ func TestStatusDoesNotEndAPaidRestore(t *testing.T) {
 
 // TestDueRowOfLevel5StopsNoTick has level 5 leave a due row behind for a name that is then purged.
 func TestDueRowOfLevel5StopsNoTick(t *testing.T) {
-	s := scenario{newWorldAt(t, registry.Level5)}
+	s := scenario{newWorldAt(t, 5)}
 	s.setPolicy(`"approval": {"days": 2}, "min_name_servers": 0`)
 	for _, id := range []string{"a", "b"} {
 		s.do(`operator registrar_create {"id": "reg-%s", "roid": "R%[1]s", "currency": "EUR", "tlds": ["example"], "opening_deposit_minor": 100000}`, id)

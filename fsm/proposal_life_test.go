@@ -216,7 +216,7 @@ func TestOnlyEndedProposalsMakeRoom(t *testing.T) {
 }
 
 func TestOpenProposalsOutlastTheRaiseOfTheLevel(t *testing.T) {
-	w := newWorldAt(t, registry.Level5)
+	w := newWorldAt(t, 5)
 	w.must(`operator tld_put @tld.json`)
 	w.must(allRules)
 	w.must(`as-ann person_set {"name": "cy", "roles": [1]}`)

@@ -16,7 +16,7 @@ func TestUnderscoreInTheROIDSuffix(t *testing.T) {
 		return w.run(fmt.Sprintf(`operator tld_put @tld.json {"roid_suffix": %q}`, suffix))
 	}
 	before := put("CO_UK")
-	w.must(fmt.Sprintf(`operator feature_level_raise {"level": %d}`, registry.Level5))
+	w.must(`operator feature_level_raise {"level": 5}`)
 	if kept := put("CO_UK"); !strings.HasPrefix(before, "ok") || !strings.HasPrefix(kept, "ok") {
 		t.Errorf("at level 4: %s; unchanged at level 5: %s", before, kept)
 	}

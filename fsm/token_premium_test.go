@@ -3,14 +3,12 @@ package fsm_test
 import (
 	"fmt"
 	"testing"
-
-	"cadastre/registry"
 )
 
 // TestTokenSparesPremiumNames: a promotion for a TLD does not give its premium names away unless it
 // says so. A token from before that rule keeps its meaning.
 func TestTokenSparesPremiumNames(t *testing.T) {
-	w := newWorldAt(t, registry.Level5)
+	w := newWorldAt(t, 5)
 	w.must(`operator tld_put @tld.json`)
 	w.must(`operator registrar_create {"id": "reg-a", "roid": "RA", "currency": "EUR", "tlds": ["example"], "opening_deposit_minor": 9000000}`)
 	w.must(`reg-a contact_create @contact.json`)

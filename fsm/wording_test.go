@@ -38,7 +38,7 @@ func (w *world) checkWording() {
 // TestRepeatedRefusal repeats a refused command: in its own entry, in a later one, and after its
 // result went through the disk.
 func TestRepeatedRefusal(t *testing.T) {
-	for _, level := range []uint32{4, registry.Level5} {
+	for _, level := range []uint32{4, 5} {
 		t.Run(fmt.Sprint("level ", level), func(t *testing.T) {
 			w := newWorldAt(t, level)
 			c := w.command("operator", "registrar_create", `{"id": "reg-a", "roid": "RA", "currency": "EUR", "tlds": ["none"]}`)
@@ -85,7 +85,7 @@ func TestRaisedLevelKeepsWords(t *testing.T) {
 	if !strings.Contains(messages, `by registry case={  } reason="one.example is purged; its name servers left (RFC 9874)"`) || !strings.Contains(history, " domain_create by reg-b ") {
 		t.Fatalf("at level 4:\n%s\n%s", messages, history)
 	}
-	w.must(fmt.Sprintf(`operator feature_level_raise {"level": %d}`, registry.Level5))
+	w.must(`operator feature_level_raise {"level": 5}`)
 	if got := w.run("show poll reg-b"); got != messages {
 		t.Errorf("messages after the raise:\n%s\nbefore:\n%s", got, messages)
 	}

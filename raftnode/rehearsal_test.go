@@ -27,15 +27,15 @@ func TestRehearsalCatchesUp(t *testing.T) {
 		}
 		return data
 	}
-	first, second := raise(registry.Level5), raise(registry.MaxFeatureLevel)
+	first, second := raise(5), raise(registry.MaxFeatureLevel)
 	for name, tt := range map[string]struct {
 		stateTerm uint64
 		isSkipped bool
 		want      uint32
 	}{
 		"the same term": {stateTerm: 1, want: registry.MaxFeatureLevel},
-		"overtaken":     {stateTerm: 2, want: registry.Level5},
-		"skipped":       {stateTerm: 1, isSkipped: true, want: registry.Level5},
+		"overtaken":     {stateTerm: 2, want: 5},
+		"skipped":       {stateTerm: 1, isSkipped: true, want: 5},
 	} {
 		t.Run(name, func(t *testing.T) {
 			check := func(err error) {

@@ -47,7 +47,7 @@ func (c *Change) By() string {
 }
 
 // Why returns the operator's reason or, for what the registry did by itself, a sentence. Clusters
-// below Level5 store these sentences in their state, so their wording must not change.
+// below level 5 store these sentences in their state, so their wording must not change.
 func (c *Change) Why() string {
 	name := func(i int) DomainName {
 		if i < len(c.Names) {

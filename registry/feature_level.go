@@ -20,12 +20,9 @@ const (
 	MinFeatureLevel uint32 = 4
 	// MaxFeatureLevel is the highest, and that of a new cluster.
 	MaxFeatureLevel uint32 = 12
-	// Level5 is that from which on the rules hold that were corrected or added since the first release.
-	Level5 uint32 = 5
-	// Level6 is that of the third release.
-	Level6 uint32 = 6
-	// Level7 is that of the fourth release.
-	Level7 uint32 = 7
+	// PreviousReleaseLevel is the highest level of the previous release. A program that supports less
+	// is too old to run beside this one.
+	PreviousReleaseLevel uint32 = 11
 	// Level8 is that of the fifth release.
 	Level8 uint32 = 8
 )

@@ -468,7 +468,7 @@ type TLD struct {
 	ReservedPatterns []ReservedLabel
 	// CountsRegistrants is set from the first policy with MaxDomainsPerRegistrant on.
 	CountsRegistrants bool
-	// Revision grows with each change of the policy, from Level5 on.
+	// Revision grows with each change of the policy, from level 5 on.
 	Revision uint64
 	// Following is set while the TLD follows another registry, and FollowedUntil is when that ended.
 	Following     *Following

@@ -11,7 +11,7 @@ import (
 )
 
 // TestChangesAreFoundByTime: what was made, changed and deleted comes back in the order of the log,
-// with what was there before registry.Level5, which ticks find bit by bit.
+// with what was there before level 5, which ticks find bit by bit.
 func TestChangesAreFoundByTime(t *testing.T) {
 	s, err := Open(t.TempDir())
 	if err != nil {
@@ -37,14 +37,14 @@ func TestChangesAreFoundByTime(t *testing.T) {
 	registrar := func(id string, name string) *registry.Registrar {
 		return &registry.Registrar{ID: registry.RegistrarID(id), ROID: registry.ROID("R" + id), Name: name}
 	}
-	entry(1, func(tx *Tx) { tx.SetFeatureLevel(registry.Level5 - 1) })
+	entry(1, func(tx *Tx) { tx.SetFeatureLevel(4) })
 	for i := uint64(2); i < 2+auditStep+20; i++ { // old changes, more than one step
 		entry(i, func(tx *Tx) { tx.PutRegistrar(registrar("a", fmt.Sprint(i))) })
 	}
 	raised := uint64(2 + auditStep + 20)
 	entry(raised, func(tx *Tx) {
 		tx.BeginAudit()
-		tx.SetFeatureLevel(registry.Level5)
+		tx.SetFeatureLevel(5)
 	})
 	entry(raised+1, func(tx *Tx) {
 		tx.PutRegistrar(registrar("a", "later"))

@@ -41,7 +41,7 @@ func TestNamesOfContactsAreWrittenAnew(t *testing.T) {
 		return len(ids)
 	}
 	update(func(tx *store.Tx) {
-		tx.SetFeatureLevel(registry.Level5 - 1)
+		tx.SetFeatureLevel(4)
 		for i := range contacts {
 			tx.PutContact(nil, contact(i, "Old"))
 		}
@@ -49,7 +49,7 @@ func TestNamesOfContactsAreWrittenAnew(t *testing.T) {
 	if n := found("иван\u0306"); n != 0 {
 		t.Errorf("below level 5 %d are found by the other form", n)
 	}
-	update(func(tx *store.Tx) { tx.SetFeatureLevel(registry.Level5); tx.BeginContactNames() })
+	update(func(tx *store.Tx) { tx.SetFeatureLevel(5); tx.BeginContactNames() })
 	for ticks := 0; ; ticks++ {
 		isDone := false
 		view(t, st, func(tx *store.ReadTx) { isDone = len(tx.Tasks(store.TaskContactNames, 1)) == 0 })

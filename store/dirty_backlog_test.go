@@ -104,7 +104,7 @@ func TestBacklogIsTheSameOnAllNodes(t *testing.T) {
 	if together, _ := apply(registry.LevelLargeZones, 4); !hasBacklog || !slices.Equal(apart, together) {
 		t.Errorf("backlog: %v; the hashes are %x and %x", hasBacklog, apart, together)
 	}
-	if _, hasBacklog := apply(registry.Level5, 4); hasBacklog {
+	if _, hasBacklog := apply(5, 4); hasBacklog {
 		t.Error("level 5 has a backlog")
 	}
 }
@@ -135,7 +135,7 @@ func TestJournalIsKeptForADay(t *testing.T) {
 		})
 	}
 	write(t, st, 1, func(tx *store.Tx) { tx.SetNow(now()) })
-	publish(registry.Level5, window+10, 5*time.Second, window)
+	publish(5, window+10, 5*time.Second, window)
 	publish(registry.LevelLargeZones, aDay+10, 5*time.Second, aDay)
 	publish(registry.LevelLargeZones, 1, 24*time.Hour, aDay+1-8) // a publication deletes eight at most
 	publish(registry.LevelLargeZones, 1400, time.Second, window)

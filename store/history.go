@@ -9,7 +9,7 @@ import (
 
 // Cause is who changed something, with what and why; every history row carries it.
 type Cause struct {
-	Verb      string // the command, such as "domain_create"; below registry.Level5
+	Verb      string // the command, such as "domain_create"; below level 5
 	ActorKind uint32 // a fsmpb.ActorKind
 	Actor     string
 	CLTRID    string
@@ -19,7 +19,7 @@ type Cause struct {
 	VerbNumber uint32
 	// Person is who of a registrar's people acted for it, "" if its software did.
 	Person string
-	// Node took the command, by its own word; "" before registry.Level5.
+	// Node took the command, by its own word; "" before level 5.
 	Node string
 	// Approver is the second person, where one was asked.
 	Approver string

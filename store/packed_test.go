@@ -240,7 +240,7 @@ func TestPostingsInOneRow(t *testing.T) {
 
 // Below its level the second person is left out, as the released programs leave it out.
 func TestFirstVersionKeepsItsCause(t *testing.T) {
-	for level, approver := range map[uint32]string{registry.Level5: "", registry.LevelFirstApprover: "bob"} {
+	for level, approver := range map[uint32]string{5: "", registry.LevelFirstApprover: "bob"} {
 		st, roid := open(t, t.TempDir()), packedROID("D", 1, 0)
 		cause := store.Cause{VerbNumber: 263, ActorKind: 2, Actor: "ann", Person: "cy", Node: "n1", CLTRID: "A-1", Reason: "court order", Approver: "bob", At: now()}
 		write(t, st, 1, func(tx *store.Tx) {

@@ -30,7 +30,7 @@ func TestRegistrarDisplacesOnlyItsOwnEndedProposals(t *testing.T) {
 func TestUpgradeKeepsAllEndedRequests(t *testing.T) {
 	st := open(t, t.TempDir())
 	write(t, st, 1, func(tx *store.Tx) {
-		tx.SetFeatureLevel(registry.Level5)
+		tx.SetFeatureLevel(5)
 		for range 2500 {
 			tx.AddProposal(&registry.Proposal{Author: "busy", Group: registry.ApproveRegistration, State: registry.ProposalVoid}, 10_000)
 		}

@@ -47,7 +47,7 @@ func TestNamesByRegistrar(t *testing.T) {
 	view(t, st, func(tx *store.ReadTx) {
 		tx.EachNameOf("reg", "", func(string, registry.DomainName) bool { t.Error("a row at level 4"); return false })
 	})
-	entry(30, func(tx *store.Tx) { tx.BeginSponsored(); tx.SetFeatureLevel(registry.Level5) })
+	entry(30, func(tx *store.Tx) { tx.BeginSponsored(); tx.SetFeatureLevel(5) })
 	for tick := range 4 { // some 1250 names take three
 		view(t, st, func(tx *store.ReadTx) {
 			_, hasWork := tx.FirstTask(store.TaskSponsored)

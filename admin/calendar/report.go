@@ -6,8 +6,11 @@
 package calendar
 
 import (
+	"fmt"
+	"strings"
 	"time"
 
+	"cadastre/registry"
 	"cadastre/registry/money"
 )
 
@@ -138,6 +141,35 @@ type Upgrade struct {
 	IsSame      bool   `json:"same"`
 	LevelBefore uint32 `json:"level_before"`
 	LevelAfter  uint32 `json:"level_after"`
+	Way         Way    `json:"way"`
+	// OldNodes run a release before the previous one. Nothing is known of the release of UnknownNodes.
+	OldNodes     []string `json:"old_nodes,omitempty"`
+	UnknownNodes []string `json:"unknown_nodes,omitempty"`
+}
+
+// Way is how the nodes of a cluster get the new program.
+type Way string
+
+// The ways.
+const (
+	WayRolling Way = "rolling" // one node at a time
+	WayStopped Way = "stopped" // all nodes at once
+	WayUnknown Way = "unknown" // it depends on the UnknownNodes
+)
+
+// advice says in a sentence which way applies, and why.
+func (u *Upgrade) advice() string {
+	switch u.Way {
+	case WayRolling:
+		return "No node runs a release before the previous one. Upgrade one node at a time, and then raise the feature level."
+	case WayStopped:
+		return fmt.Sprintf("A release before the previous one runs on %s. Stop all nodes, install this program, start them, and then raise the feature level.",
+			strings.Join(u.OldNodes, ", "))
+	default:
+		return fmt.Sprintf("The release on %s is not known. Upgrade one node at a time if \"cadastre cluster features\" shows that every node supports level %d. "+
+			"Otherwise stop all nodes, install this program, and start them. Then raise the feature level.",
+			strings.Join(u.UnknownNodes, ", "), registry.PreviousReleaseLevel)
+	}
 }
 
 // Date returns the day of a time in the form that reports use.

@@ -48,6 +48,7 @@ func (r *Report) Summary() (lines []string) {
 		} else {
 			lines = append(lines, fmt.Sprintf("The copy is at feature level %d, the highest of this program, and was checked.", u.LevelAfter))
 		}
+		lines = append(lines, u.advice())
 	}
 	if r.Days > 0 {
 		lines = append(lines, fmt.Sprintf("Rehearsed %d days, from %s to %s, on %s at index %d.", r.Days, Date(r.From), Date(r.Until), r.Source, r.Index))

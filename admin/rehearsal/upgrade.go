@@ -36,6 +36,8 @@ type Upgrade struct {
 	HashAt func(ctx context.Context, index uint64) ([]byte, error)
 	// Before is fsm.Machine.Before.
 	Before func(*fsmpb.Command)
+	// Supported has the highest feature level of each node's program, for the nodes that have told it.
+	Supported map[string]uint32
 	// DSALogins are the node's settings that name a DSA key, and IsDSAHostKey judges the host key of
 	// an escrow recipient.
 	DSALogins    []string
@@ -66,6 +68,7 @@ func (r *run) upgrade() {
 			raise.NodeIds = append(raise.NodeIds, node.ID)
 		}
 	})
+	chooseWay(outcome, raise.GetNodeIds(), r.job.Upgrade.Supported)
 	if !outcome.IsSame {
 		return
 	}
@@ -79,6 +82,29 @@ func (r *run) upgrade() {
 	r.tick()
 	r.progress("checking the state", 0)
 	r.check()
+}
+
+// chooseWay decides whether the nodes can be upgraded one at a time. Every member supports the
+// cluster's level, but a low level says nothing, since a release may run at the level of an older one.
+func chooseWay(outcome *calendar.Upgrade, nodes []string, supported map[string]uint32) {
+	for _, id := range nodes {
+		level, hasTold := supported[id]
+		switch {
+		case max(level, outcome.LevelBefore) >= registry.PreviousReleaseLevel:
+		case hasTold:
+			outcome.OldNodes = append(outcome.OldNodes, id)
+		default:
+			outcome.UnknownNodes = append(outcome.UnknownNodes, id)
+		}
+	}
+	switch {
+	case len(outcome.OldNodes) > 0:
+		outcome.Way = calendar.WayStopped
+	case len(outcome.UnknownNodes) > 0:
+		outcome.Way = calendar.WayUnknown
+	default:
+		outcome.Way = calendar.WayRolling
+	}
 }
 
 // findDSAKeys reports the keys for SFTP that releases up to 0.6.0 could use, and later ones cannot.

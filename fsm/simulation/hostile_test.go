@@ -238,7 +238,7 @@ func TestHostileParties(t *testing.T) {
 
 // TestHostilePartiesWinAtLevel6 shows that these worlds and the invariant find what the earlier rules allowed.
 func TestHostilePartiesWinAtLevel6(t *testing.T) {
-	r := newRun(1, registry.Level6)
+	r := newRun(1, 6)
 	r.prepare, r.goesOn = (*dice).makeHostile, true
 	missing := []string{
 		`^control by domain_transfer_approve: .* has gained control`, `^control by .* offer of .* has outlived its holder`,

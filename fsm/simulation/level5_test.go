@@ -5,8 +5,6 @@ import (
 	"regexp"
 	"slices"
 	"testing"
-
-	"cadastre/registry"
 )
 
 // knownFault is a wrong rule of an earlier feature level, which stays as it was released.
@@ -57,7 +55,7 @@ const mostWorlds = 400
 // TestFindsTheFaultsOfLevel5 keeps the simulation from going blind. It looks into the worlds in
 // which the faults showed before and, since any change of a generator gives other worlds, then into
 // others.
-func TestFindsTheFaultsOfLevel5(t *testing.T) { findFaults(t, registry.Level5, faultsOfLevel5()) }
+func TestFindsTheFaultsOfLevel5(t *testing.T) { findFaults(t, 5, faultsOfLevel5()) }
 
 // findFaults is content with one fault under -short.
 func findFaults(t *testing.T, level uint32, faults []knownFault) {

@@ -2,8 +2,6 @@ package simulation_test
 
 import (
 	"testing"
-
-	"cadastre/registry"
 )
 
 func faultsOfLevel6() []knownFault {
@@ -19,4 +17,4 @@ func faultsOfLevel6() []knownFault {
 }
 
 // TestFindsTheFaultsOfLevel6 is TestFindsTheFaultsOfLevel5 for the next level.
-func TestFindsTheFaultsOfLevel6(t *testing.T) { findFaults(t, registry.Level6, faultsOfLevel6()) }
+func TestFindsTheFaultsOfLevel6(t *testing.T) { findFaults(t, 6, faultsOfLevel6()) }

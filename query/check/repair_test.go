@@ -39,7 +39,7 @@ func (w *world) host(name registry.DomainName) (host *registry.Host) {
 }
 
 func TestRepairGivesReservedMoneyBack(t *testing.T) {
-	w := newWorld(t, registry.Level5)
+	w := newWorld(t, 5)
 	before := w.balance("reg-a")
 	for i := range 300 { // more rows than one step reads
 		name := registry.DomainName(fmt.Sprintf("refused%d.bank", i))
@@ -62,7 +62,7 @@ func TestRepairGivesReservedMoneyBack(t *testing.T) {
 
 // A refusal in the same entry as the last step of the repair must not be paid back twice.
 func TestRepairSeesReleasesOfItsOwnEntry(t *testing.T) {
-	w := newWorld(t, registry.Level5)
+	w := newWorld(t, 5)
 	before := w.balance("reg-a")
 	w.do("reg-a", "domain_create", `{"name": "waits.bank"}`)
 	w.do("operator", "feature_level_raise", `{"level": %d}`, registry.MaxFeatureLevel)
@@ -91,7 +91,7 @@ func (w *world) leaveHost(name registry.DomainName, users int) {
 }
 
 func TestRepairOfOrphanedHosts(t *testing.T) {
-	w := newWorld(t, registry.Level5)
+	w := newWorld(t, 5)
 	w.leaveHost("gone.bank", 150) // more than one step changes
 	w.leaveHost("unused.bank", 0)
 	w.leaveHost("taken.bank", 1)
@@ -119,7 +119,7 @@ func TestRepairOfOrphanedHosts(t *testing.T) {
 }
 
 func TestRepairWithoutASacrificialDomain(t *testing.T) {
-	w := newWorld(t, registry.Level5)
+	w := newWorld(t, 5)
 	w.do("operator", "tld_put", policyJSON, "old", `"approval": {"needed_for": [1]}, "no_sacrificial_domain": true`)
 	w.leaveHost("gone.old", 1)
 	w.repair("orphaned-host: host ns.gone.old", "wrong-zone: ns.gone.old in the zone .old")
@@ -129,7 +129,7 @@ func TestRepairWithoutASacrificialDomain(t *testing.T) {
 }
 
 func TestRepairEndsAFormerSponsorsUpdate(t *testing.T) {
-	w := newWorld(t, registry.Level5)
+	w := newWorld(t, 5)
 	w.do("reg-a", "host_create", `{"name": "ns.elsewhere.test"}`)
 	w.do("reg-a", "domain_create", `{"name": "seized.bank"}`)
 	w.decide("seized.bank", true)
@@ -148,7 +148,7 @@ func TestRepairEndsAFormerSponsorsUpdate(t *testing.T) {
 }
 
 func TestRepairBringsDroppedProposalsBack(t *testing.T) {
-	w := newWorld(t, registry.Level5)
+	w := newWorld(t, 5)
 	w.do("reg-a", "host_create", `{"name": "ns.elsewhere.test"}`)
 	w.do("reg-a", "domain_create", `{"name": "changed.bank"}`)
 	w.decide("changed.bank", true)
@@ -168,7 +168,7 @@ func TestRepairBringsDroppedProposalsBack(t *testing.T) {
 }
 
 func TestRepairKeepsAPaidTerm(t *testing.T) {
-	w := newWorld(t, registry.Level5)
+	w := newWorld(t, 5)
 	w.do("reg-a", "domain_create", `{"name": "won.old"}`)
 	w.passDays(370)
 	w.do("clerk", "case_open", `{"id": "C-1", "type": "udrp", "names": ["won.old"]}`)
@@ -182,7 +182,7 @@ func TestRepairKeepsAPaidTerm(t *testing.T) {
 
 func TestRepairDropsMalformedDSRecords(t *testing.T) {
 	const ds = `{"key_tag": %d, "algorithm": 13, "digest_type": 2, "digest": "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA%s"}`
-	w := newWorld(t, registry.Level5)
+	w := newWorld(t, 5)
 	w.do("reg-a", "domain_create", `{"name": "seized.example"}`)
 	w.do("clerk", "case_open", `{"id": "C-1", "type": "urs", "names": ["seized.example"]}`)
 	w.do("clerk", "case_act", `{"id": "C-1", "redirect": {"names": ["ns.elsewhere.test"]}, "ds": [`+ds+`, `+ds+`]}`, 1, "AA==", 2, "AAA=")
@@ -193,7 +193,7 @@ func TestRepairDropsMalformedDSRecords(t *testing.T) {
 }
 
 func TestRepairOfAHostWithAFormerParent(t *testing.T) {
-	w := newWorld(t, registry.Level5)
+	w := newWorld(t, 5)
 	w.do("reg-a", "host_create", `{"name": "ns.one.co.test"}`)
 	for _, tld := range []string{"test", "co.test"} {
 		put := w.command("operator", "tld_put", policyJSON, tld, `"no_sacrificial_domain": true`)
@@ -208,7 +208,7 @@ func TestRepairOfAHostWithAFormerParent(t *testing.T) {
 // answer than the losing registrar.
 func TestRepairOfTheDueIndex(t *testing.T) {
 	const code = `{"salt": "c2FsdC1vbmU=", "hash": "BwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwc="}`
-	w := newWorld(t, registry.Level5)
+	w := newWorld(t, 5)
 	w.do("operator", "tld_put", policyJSON, "old", `"approval": {"days": 3}, "no_sacrificial_domain": true`)
 	for _, name := range []string{"first.old", "second.old"} {
 		w.do("reg-a", "domain_create", `{"name": %q, "auth_info": %s}`, name, code)

@@ -37,7 +37,7 @@ func TestAvailabilityIsThatOfACheck(t *testing.T) {
 	if err := st.Update(func(tx *store.Tx) error {
 		tx.BeginEntry(1, 1)
 		tx.SetNow(now)
-		tx.SetFeatureLevel(registry.Level5)
+		tx.SetFeatureLevel(5)
 		tx.PutTLD(example)
 		tx.PutApplication(&registry.Application{ID: "A1-EX", Status: registry.ApplicationPendingAllocation, Domain: registry.Domain{Name: "wish.example", TLD: "example"}})
 		tx.PutApplication(&registry.Application{ID: "A2-EX", Status: registry.ApplicationRejected, Domain: registry.Domain{Name: "lost.example", TLD: "example"}})

@@ -22,7 +22,7 @@ func TestWalksGoOnWhereTheyStopped(t *testing.T) {
 	err = st.Update(func(tx *store.Tx) error {
 		for index := range uint64(3) {
 			tx.BeginEntry(index+1, 1)
-			tx.SetFeatureLevel(registry.Level5)
+			tx.SetFeatureLevel(5)
 			tx.PutCaseFile(&store.CaseFile{CaseFile: registry.CaseFile{ID: "same"}})
 			tx.PutRegistrar(&registry.Registrar{ID: "same", ROID: "R1_0-EX"})
 			tx.Keep()

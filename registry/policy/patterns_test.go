@@ -44,7 +44,7 @@ func TestPatternsAgreeWithTryingEach(t *testing.T) {
 			if seen[want]++; got != want {
 				t.Fatalf("%s is %q by %v, want %q", label, got, tld.ReservedPatterns, want)
 			}
-			if early := policy.ReservedClassOf(nil, registry.Level5, tld, label); early != registry.NotReserved {
+			if early := policy.ReservedClassOf(nil, 5, tld, label); early != registry.NotReserved {
 				t.Fatalf("%s is %q at feature level 5, which has no patterns", label, early)
 			}
 		}

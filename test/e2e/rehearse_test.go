@@ -182,7 +182,7 @@ func TestStoryRehearsalOfAnUpgrade(t *testing.T) {
 	if status, r := rehearse(nil, "--backup", backup, "--days", "5"); status != cli.ExitOK || !r.Upgrade.IsSame || r.Upgrade.Commands < 3 || len(r.Dates) != 6 {
 		t.Errorf("exit status %d, %+v, %+v", status, r.Upgrade, r.Findings)
 	}
-	if status, r := rehearse(nil, "--follow", "0s"); status != cli.ExitOK || !r.Upgrade.IsSame {
+	if status, r := rehearse(nil, "--follow", "0s"); status != cli.ExitOK || !r.Upgrade.IsSame || r.Upgrade.Way != calendar.WayRolling {
 		t.Errorf("without a backup: exit status %d, %+v, %+v", status, r.Upgrade, r.Findings)
 	}
 	status, r := rehearse(func(c *fsmpb.Command) {

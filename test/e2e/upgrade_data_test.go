@@ -432,7 +432,7 @@ func requireSound(t *testing.T, r devcluster.Result, level uint32) {
 	for _, p := range found.Problems {
 		got = append(got, fmt.Sprintf("%s, %s, repairable: %t", p.Kind, p.Object, p.IsRepairable))
 	}
-	if level == registry.Level5 {
+	if level == 5 {
 		want = []string{
 			"invalid-ds, domain kept-5.example, repairable: true",
 			"invalid-ds, case C-1, repairable: true",
@@ -461,7 +461,7 @@ func workOn(t *testing.T, n *keptNode, m *upgradeManifest, answers keptAnswers) 
 	defer n.start()()
 	first, second := n.as("op"), n.as("op2")
 	const badRecord = "a DS record of case C-1 is left out"
-	if m.Level == registry.Level5 {
+	if m.Level == 5 {
 		requireLines(t, "zone status", first("zone", "status").Stdout, badRecord)
 		requireLines(t, "status", first("status").Stdout, badRecord)
 	}

@@ -149,7 +149,7 @@ func (w *world) addresses(host string, isPublished bool) float64 {
 
 // TestFirstMoveIndexesOrganisations has more of them than the raise of the level indexes.
 func TestFirstMoveIndexesOrganisations(t *testing.T) {
-	w := newWorld(t, registry.Level5)
+	w := newWorld(t, 5)
 	for i := range 1100 {
 		w.createOrg(registrarID(min(i%10, 2)), fmt.Sprintf("org-%04d", i))
 	}

@@ -289,7 +289,7 @@ func (w *world) past(before uint64, midnights []time.Time) map[string]string {
 
 // TestStoryConversionKeepsThePast writes three years at the level of the last release, and raises it.
 func TestStoryConversionKeepsThePast(t *testing.T) {
-	w := newWorld(t, registry.Level5)
+	w := newWorld(t, 5)
 	var midnights []time.Time
 	for range 3 {
 		w.passYear(100)

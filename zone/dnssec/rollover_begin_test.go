@@ -33,7 +33,7 @@ func TestEmergencyBesideAKeyThatTheParentWasGiven(t *testing.T) {
 				coming.DSSeenAt = now
 			}
 			s := &RolloverInput{
-				TLD: &registry.TLD{Name: "example"}, Now: now, Level: registry.Level5,
+				TLD: &registry.TLD{Name: "example"}, Now: now, Level: 5,
 				Keys: []registry.ZoneKey{{ID: "old", Tag: 1, Role: registry.KeyCSK, Algorithm: 13, State: registry.KeyActive}, coming},
 				Lost: func(id string) bool { return c.isLost && id == "new" },
 			}
@@ -62,7 +62,7 @@ func TestSuccessorOfAKeyThatTheParentMayNotHaveYet(t *testing.T) {
 	next := registry.ZoneKey{ID: "next", Tag: 2, Role: registry.KeyCSK, Algorithm: 13, State: registry.KeyPublished, StateAt: now.Add(-48 * time.Hour), ObservedAt: now.Add(-48 * time.Hour), Rolling: true, Replaces: "first"}
 	tld := &registry.TLD{Name: "example", Policy: registry.TLDPolicy{ApexTTLSeconds: 86400, DelegationTTLSeconds: 3600, Signing: registry.SigningPolicy{Denial: registry.DenialNSEC3}}}
 	isReady := func(first registry.ZoneKey) bool {
-		s := &RolloverInput{TLD: tld, Now: now, Level: registry.Level5, Keys: []registry.ZoneKey{first, next}}
+		s := &RolloverInput{TLD: tld, Now: now, Level: 5, Keys: []registry.ZoneKey{first, next}}
 		s.Shown = simulated(s)
 		return slices.ContainsFunc(PlanKeys(s).Moves, func(m Move) bool { return m.ID == "next" && m.To == registry.KeyReady })
 	}
@@ -82,7 +82,7 @@ func TestEmergencyForTheZSKOfAKSKThatTheParentWasGiven(t *testing.T) {
 		key := func(id string, role registry.KeyRole, algorithm uint8, state registry.KeyState, replaces string) registry.ZoneKey {
 			return registry.ZoneKey{ID: id, Tag: uint16(len(id)), Role: role, Algorithm: algorithm, State: state, Rolling: replaces != "", Replaces: replaces}
 		}
-		s := &RolloverInput{TLD: &registry.TLD{Name: "example"}, Level: registry.Level5, Keys: []registry.ZoneKey{
+		s := &RolloverInput{TLD: &registry.TLD{Name: "example"}, Level: 5, Keys: []registry.ZoneKey{
 			key("ksk", registry.KeyKSK, 15, registry.KeyActive, ""), key("zsk", registry.KeyZSK, 15, registry.KeyActive, ""),
 			key("ksk13", registry.KeyKSK, 13, registry.KeyReady, "ksk"), key("zsk13", registry.KeyZSK, 13, registry.KeyPublished, "zsk"),
 		}}

@@ -31,7 +31,7 @@ func (n *signingNode) asStaff(t *testing.T, c *fsmpb.Command) {
 // level 5 allows, and with the given good ones.
 func newMistypedNode(t *testing.T, good ...*fsmpb.DelegationSigner) *signingNode {
 	n := newSigningNode(t, registry.SigningPolicy{Denial: registry.DenialNSEC})
-	n.asStaff(t, &fsmpb.Command{Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: &fsmpb.FeatureLevelRaise{Level: registry.Level5}}})
+	n.asStaff(t, &fsmpb.Command{Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: &fsmpb.FeatureLevelRaise{Level: 5}}})
 	n.addDelegation(t, "botnet")
 	n.settle(t)
 	n.asStaff(t, &fsmpb.Command{Body: &fsmpb.Command_CaseOpen{CaseOpen: &fsmpb.CaseOpen{Id: "C-1", Type: registry.CaseCourt, Names: []string{"botnet.example"}}}})

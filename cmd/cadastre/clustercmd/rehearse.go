@@ -48,7 +48,8 @@ script has a time and any staff command on each line:
 
 --upgrade is for a new program on a node's machine, before it is installed. It replays that node's log
 on a backup, compares state hashes with the running release, raises the feature level on the copy
-and checks it. It goes on to the calendar only if --days is given.
+and checks it. It says whether you can upgrade one node at a time, or must stop all nodes. It goes
+on to the calendar only if --days is given.
 
 The exit status is 0 if nothing needs attention, 3 if something does, and 1 if the rehearsal failed.`
 

@@ -189,6 +189,7 @@ func (f *rehearseFlags) prepareUpgrade(ctx context.Context, a *cli.App, running 
 		return err
 	}
 	job.Upgrade = &rehearsal.Upgrade{Log: log, Until: applied.GetIndex(), Hash: applied.GetHash(), Before: a.BeforeCommand}
+	job.Upgrade.Supported = running.supported
 	job.Upgrade.DSALogins = cfg.DSALogins()
 	job.Upgrade.IsDSAHostKey = sftplogin.HasOnlyDSA
 	job.Upgrade.HashAt = func(ctx context.Context, index uint64) ([]byte, error) {

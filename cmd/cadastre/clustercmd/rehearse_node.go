@@ -14,7 +14,9 @@ import (
 
 // runningNode is the node on this machine, whose upgrade is rehearsed.
 type runningNode struct {
-	members   *clusterpb.MembersResponse
+	members *clusterpb.MembersResponse
+	// supported is rehearsal.Upgrade.Supported.
+	supported map[string]uint32
 	copyState func(ctx context.Context, job *rehearsal.Job) error
 	// stateHash returns the state hash at a log index. Index 0 asks for the newest hash.
 	stateHash func(ctx context.Context, index uint64) (*clusterpb.StateHashResponse, error)
@@ -36,14 +38,37 @@ func (f *rehearseFlags) dialRunningNode(ctx context.Context) (*runningNode, erro
 		client.Close()
 		return nil, err
 	}
+	supported, err := askSupportedLevels(ctx, client)
+	if err != nil {
+		client.Close()
+		return nil, err
+	}
 	return &runningNode{
 		members:   members,
+		supported: supported,
 		copyState: func(ctx context.Context, job *rehearsal.Job) error { return CopyNode(ctx, client, job) },
 		stateHash: func(ctx context.Context, index uint64) (*clusterpb.StateHashResponse, error) {
 			return client.StateHash(ctx, &clusterpb.StateHashRequest{Index: index})
 		},
 		close: client.Close,
 	}, nil
+}
+
+// askSupportedLevels returns the highest feature level of each node that answers.
+func askSupportedLevels(ctx context.Context, client *cli.Client) (map[string]uint32, error) {
+	ctx, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
+	defer cancel()
+	features, err := client.Features(ctx, &clusterpb.FeaturesRequest{})
+	if err != nil {
+		return nil, cli.UserError(err)
+	}
+	supported := map[string]uint32{}
+	for _, m := range features.GetMembers() {
+		if m.GetReachable() {
+			supported[m.GetNodeId()] = m.GetMaxLevel()
+		}
+	}
+	return supported, nil
 }
 
 func (f *rehearseFlags) dialAsNode(ctx context.Context) (*runningNode, error) {
@@ -73,5 +98,6 @@ func (f *rehearseFlags) dialAsNode(ctx context.Context) (*runningNode, error) {
 		}
 		return self.CopyState(ctx, job.Dir, status.GetAppliedIndex())
 	}
-	return &runningNode{members: members, copyState: copyState, stateHash: self.StateHash, close: self.Close}, nil
+	supported := map[string]uint32{cfg.NodeID: status.GetMaxFeatureLevel()}
+	return &runningNode{members: members, supported: supported, copyState: copyState, stateHash: self.StateHash, close: self.Close}, nil
 }
