@@ -13,19 +13,18 @@ import (
 // dateFormat is a form of dates, such as DD.MM.YYYY, with its layout for the package time.
 type dateFormat struct{ text, layout string }
 
-// takeDateFormat adds a format of the map. It replaces the earlier ones that could be confused with it.
+// takeDateFormat adds a format of the map. It refuses one that could be confused with an earlier one.
 func (w *tableMap) takeDateFormat(text string) error {
 	layout, err := dateLayout(text)
 	if err != nil {
 		return err
 	}
 	format := dateFormat{text: text, layout: layout}
-	kept := slices.DeleteFunc(slices.Clone(w.dateFormats), format.isConfusable)
-	if len(kept) < len(w.dateFormats) {
-		err = idleKeyError("some of the formats read the same dates differently, so only the last of those has an effect: keep one")
+	if slices.ContainsFunc(w.dateFormats, format.isConfusable) {
+		return errors.New("some of the formats read the same dates differently: keep one of those")
 	}
-	w.dateFormats = append(kept, format)
-	return err
+	w.dateFormats = append(w.dateFormats, format)
+	return nil
 }
 
 // isConfusable reports whether two formats read some text as different days.

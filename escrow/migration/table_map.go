@@ -120,24 +120,19 @@ func (w *tableMap) takeAll(section, key string, value any) error {
 	if len(list) == 0 && key != ignoreKey && key != "accept" && section != "status_names" {
 		return idleKeyError("the list is empty, so the key has no effect: give it a value, or remove it")
 	}
-	var idle error
 	if len(list) > 1 && takesOneValue(section, key) {
-		list = list[len(list)-1:]
-		idle = idleKeyError("it takes one value, so only the last of the list has an effect: keep one")
+		return errors.New("it takes one value, and not a list: keep one")
 	}
 	for _, item := range list {
 		text, isText := item.(string)
 		if !isText {
 			return errors.New("the value must be a quoted string, or a list of them")
 		}
-		err := w.take(section, key, text)
-		if _, isIdle := errors.AsType[idleKeyError](err); isIdle {
-			idle = err
-		} else if err != nil {
+		if err := w.take(section, key, text); err != nil {
 			return err
 		}
 	}
-	return idle
+	return nil
 }
 
 func takesOneValue(section, key string) bool {
@@ -181,9 +176,6 @@ func (w *tableMap) take(section, key, value string) (err error) {
 		}
 	case key == ignoreKey, canMap(kind, key):
 		w.columns = append(w.columns, &mappedColumn{kind: kind, field: key, heading: value})
-	case isFieldOf(kind, key):
-		w.columns = append(w.columns, &mappedColumn{kind: kind, field: ignoreKey, heading: value})
-		return idleKeyError("these objects have no such fact, so the column is left out: list it under ignore instead")
 	default:
 		return errors.New("there is no such fact; see: cadastre import csv --help")
 	}
@@ -207,11 +199,6 @@ func hasField(kind registry.ObjectKind, field string) bool {
 		return own != "id" && hasField(registry.KindContact, own)
 	}
 	return (&record{}).sibling(kind, "", roleObject).set(field, "any")
-}
-
-// isFieldOf is like hasField, but kind 0 stands for any kind.
-func isFieldOf(kind registry.ObjectKind, field string) bool {
-	return slices.ContainsFunc(kinds, func(k registry.ObjectKind) bool { return (kind == 0 || k == kind) && hasField(k, field) })
 }
 
 // canMap reports whether a table of the kind can use a field. Kind 0 stands for any kind. hasField

@@ -8,12 +8,18 @@ import (
 	"cadastre/escrow/migration"
 )
 
-func TestUnknownKeysAreRefused(t *testing.T) {
+func TestUnknownAndAmbiguousKeysAreRefused(t *testing.T) {
 	w := newWorld(t, date("2027-03-01"))
 	for text, problem := range map[string]string{
-		"colour = 'Colour'":                  "no such fact",
-		"[values.colour]\na = 'b'":           "named after a field",
-		"date_format = ['DD.MM.YY', 'soon']": "want the date alone",
+		"colour = 'Colour'":                          "no such fact",
+		"[values.colour]\na = 'b'":                   "named after a field",
+		"date_format = ['DD.MM.YY', 'soon']":         "want the date alone",
+		"class = 'Class'":                            "no such fact",
+		"[hosts]\nexpires_at = 'Until'":              "no such fact",
+		"[domains]\nregistrant_expires_at = 'Until'": "no such fact",
+		"[values.class]\na = 'b'":                    "named after a field",
+		"date_format = ['DD.MM.YY', 'MM.DD.YY']":     "read the same dates differently",
+		"[defaults]\ncity = ['Oslo', 'Bergen']":      "takes one value",
 	} {
 		_, _, err := w.try(&migration.Tables{Map: writeFile(t, "map.toml", text)}, migration.Options{})
 		wantAll(t, fmt.Sprint(err), problem)
@@ -22,16 +28,10 @@ func TestUnknownKeysAreRefused(t *testing.T) {
 
 func TestKeysWithoutEffectAreReportedAndStopNothing(t *testing.T) {
 	for text, problem := range map[string]string{
-		"class = 'Class'":                            "no such fact",
-		"[hosts]\nexpires_at = 'Until'":              "no such fact",
-		"[domains]\nregistrant_expires_at = 'Until'": "no such fact",
-		"[values.class]\na = 'b'":                    "no table has this field",
-		"colour = []":                                "the list is empty",
-		"date_format = ['DD.MM.YY', 'MM.DD.YY']":     "only the last of those",
-		"[defaults]\ncity = ['Oslo', 'Bergen']":      "takes one value",
-		"[defaults]\nemail = ''":                     "an empty default",
-		"[defaults]\ntrunk_prefix = '0'":             "add calling_code",
-		"[status_names]\n'late, held' = 'ok'":        "a line of its own",
+		"colour = []":                         "the list is empty",
+		"[defaults]\nemail = ''":              "an empty default",
+		"[defaults]\ntrunk_prefix = '0'":      "add calling_code",
+		"[status_names]\n'late, held' = 'ok'": "a line of its own",
 	} {
 		w := worldOfAcme(t, false)
 		summary, report, err := w.try(withMap(t, domainRows(t, "name,expires_at\none.example,2029-06-01\n"), text), migration.Options{})
@@ -41,13 +41,6 @@ func TestKeysWithoutEffectAreReportedAndStopNothing(t *testing.T) {
 		wantAll(t, report, problem)
 		want(t, "2029-06-01", w.domain("one.example").ExpiresAt.Format(time.DateOnly))
 	}
-}
-
-func TestAColumnOfAFactThatTheObjectsLackIsLeftOut(t *testing.T) {
-	const text = "date_format = ['MM/DD/YYYY', 'DD/MM/YYYY']\n[domains]\nregistrant_expires_at = 'Until'"
-	w := worldOfAcme(t, false)
-	w.take(withMap(t, domainRows(t, "name,expires_at,Until\none.example,01/06/2029,never\n"), text), migration.Options{})
-	want(t, "2029-06-01", w.domain("one.example").ExpiresAt.Format(time.DateOnly))
 }
 
 func TestKeysThatOnlyThisRunDoesNotNeedAreAllowed(t *testing.T) {

@@ -23,11 +23,8 @@ func foldValue(value string) string {
 // takeValues stores the translations in the section [values.FIELD] of the map.
 func (w *tableMap) takeValues(field string, section any) error {
 	pairs, isSection := section.(map[string]any)
-	if !isSection || !isFieldOf(0, field) {
+	if !isSection || !canMap(0, field) {
 		return errors.New("want a section that is named after a field, such as [values.kind]; see: cadastre import csv --help")
-	}
-	if !canMap(0, field) {
-		return idleKeyError("no table has this field, so the section has no effect: remove it")
 	}
 	w.values[field] = map[string]string{}
 	for _, theirs := range slices.Sorted(maps.Keys(pairs)) {
