@@ -2,11 +2,8 @@ package admin
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -112,8 +109,8 @@ func (s *Service) ZoneImport(ctx context.Context, req *clusterpb.ZoneImportReque
 		return nil, err
 	}
 	for _, c := range req.GetCommands() {
-		if err := nameImported(c); err != nil {
-			return nil, err
+		if c.GetObjectImport() == nil {
+			return nil, cluster.Refuse(registry.CodeAuthorization, "command", "", "this is not an import")
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, maxImportTime)
@@ -153,30 +150,4 @@ func isShapeError(code registry.Code) bool {
 
 func refusedResult(e *registry.Error) *fsmpb.Result {
 	return &fsmpb.Result{Code: uint32(e.Code), Errors: []*fsmpb.FieldError{{Field: e.Field, Value: e.Value, Reason: e.Reason}}}
-}
-
-// nameImported gives the objects that an import makes their identifiers, and refuses other commands.
-func nameImported(command *fsmpb.Command) error {
-	switch body := command.GetBody().(type) {
-	case *fsmpb.Command_ObjectImport: // they bring their own
-	case *fsmpb.Command_HostImport:
-		body.HostImport.Roid = newROIDPart()
-	case *fsmpb.Command_DomainImport:
-		body.DomainImport.Roid = newROIDPart()
-		for _, h := range body.DomainImport.GetHosts() {
-			h.Roid = newROIDPart()
-		}
-	default:
-		return cluster.Refuse(registry.CodeAuthorization, "command", "", "this is not an import")
-	}
-	return nil
-}
-
-// roidOctets of entropy keep identifiers apart.
-const roidOctets = 8
-
-func newROIDPart() string {
-	var b [roidOctets]byte
-	_, _ = rand.Read(b[:]) // never fails: crypto/rand ends the process instead
-	return strings.ToUpper(hex.EncodeToString(b[:]))
 }

@@ -111,18 +111,13 @@ func streamInParts(
 	if err != nil {
 		return nil, err
 	}
-	direct := func() (grpc.ClientStream, error) { return open(ctx, desc, conn, method, options...) }
-	return &partReceiver{ClientStream: parts, method: method, openDirectly: direct}, nil
+	return &partReceiver{ClientStream: parts, method: method}, nil
 }
 
-// partReceiver puts the parts of each answer together again. If the node runs an earlier release
-// without InParts, it makes the call directly.
+// partReceiver puts the parts of each answer together again.
 type partReceiver struct {
 	grpc.ClientStream
-	method       string
-	request      any
-	openDirectly func() (grpc.ClientStream, error)
-	isDirect     bool
+	method string
 }
 
 func (p *partReceiver) SendMsg(request any) error {
@@ -130,22 +125,14 @@ func (p *partReceiver) SendMsg(request any) error {
 	if err != nil {
 		return err
 	}
-	p.request = request
 	return p.ClientStream.SendMsg(&clusterpb.InPartsRequest{Method: p.method, Request: encoded})
 }
 
 func (p *partReceiver) RecvMsg(answer any) error {
-	if p.isDirect {
-		return p.ClientStream.RecvMsg(answer)
-	}
 	var data []byte
 	for len(data) <= maxAnswerBytes {
 		part := &clusterpb.AnswerPart{}
-		err := p.ClientStream.RecvMsg(part)
-		if status.Code(err) == codes.Unimplemented {
-			return p.receiveDirectly(answer)
-		}
-		if err != nil {
+		if err := p.ClientStream.RecvMsg(part); err != nil {
 			return err
 		}
 		data = append(data, part.GetData()...)
@@ -154,17 +141,4 @@ func (p *partReceiver) RecvMsg(answer any) error {
 		}
 	}
 	return status.Errorf(codes.ResourceExhausted, "the answer has more than %d MiB: ask for less", maxAnswerBytes>>20)
-}
-
-func (p *partReceiver) receiveDirectly(answer any) error {
-	direct, err := p.openDirectly()
-	if err != nil {
-		return err
-	}
-	p.ClientStream = direct
-	p.isDirect = true
-	if err := direct.SendMsg(p.request); err != nil {
-		return err
-	}
-	return direct.RecvMsg(answer)
 }

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"cadastre/cluster/clusterpb"
@@ -12,9 +11,6 @@ import (
 // link. It is short, because a new leader serves nothing while it waits.
 const clockTimeout = time.Second
 
-// errNoClock is the error for a node that runs an older program, which does not report its clock.
-var errNoClock = errors.New("the node's program does not tell its clock")
-
 // Clock asks node nodeID for the time of its machine's clock.
 func (p *Peers) Clock(ctx context.Context, nodeID string) (time.Time, error) {
 	ctx, cancel := p.withTimeout(ctx, clockTimeout, nodeID)
@@ -22,9 +18,6 @@ func (p *Peers) Clock(ctx context.Context, nodeID string) (time.Time, error) {
 	status, err := p.Status(ctx, nodeID)
 	if err != nil {
 		return time.Time{}, err
-	}
-	if status.GetClockMs() == 0 {
-		return time.Time{}, errNoClock
 	}
 	return time.UnixMilli(status.GetClockMs()), nil
 }

@@ -112,21 +112,7 @@ func (r *contactReport) countContacts(id, leaderID string) int {
 	if id == leaderID {
 		return len(r.contacts.GetInContact())
 	}
-	if contacts := r.told[id].GetContacts(); contacts != nil {
-		return len(contacts.GetInContact())
-	}
-	// An earlier release tells only whom it reaches by Raft. It counts as in contact with those of
-	// them that the leader is in contact with, so never with more than the leader.
-	if !slices.Contains(r.contacts.GetInContact(), id) {
-		return 0
-	}
-	count := 0
-	for other := range r.told[id].GetLocation().GetRoundTripMicroseconds() {
-		if other == leaderID || slices.Contains(r.contacts.GetInContact(), other) {
-			count++
-		}
-	}
-	return count
+	return len(r.told[id].GetContacts().GetInContact())
 }
 
 // isMajority reports whether a voter and so many others are a majority of the voters.

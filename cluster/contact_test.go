@@ -46,29 +46,6 @@ func TestContactNeedsCallsBothWays(t *testing.T) {
 	}
 }
 
-// n1 leads, and n2 runs a release that tells no contacts.
-func TestEarlierReleaseChangesNoCountOfContacts(t *testing.T) {
-	for _, tt := range []struct {
-		name        string
-		ofLeader    []string
-		reachesRaft map[string]uint64
-		want        int
-	}{
-		{"all is well", []string{"n2", "n3"}, map[string]uint64{"n1": 1, "n3": 1}, 2},
-		{"n3 is down", []string{"n2"}, map[string]uint64{"n1": 1}, 1},
-		{"n3 has closed its admin port", []string{"n2"}, map[string]uint64{"n1": 1, "n3": 1}, 1},
-		{"it does not reach n3", []string{"n2", "n3"}, map[string]uint64{"n1": 1}, 1},
-	} {
-		report := &contactReport{
-			told:     map[string]*clusterpb.StatusResponse{"n2": {Location: &clusterpb.Location{RoundTripMicroseconds: tt.reachesRaft}}},
-			contacts: &clusterpb.Contacts{InContact: tt.ofLeader},
-		}
-		if got := report.countContacts("n2", "n1"); got != tt.want {
-			t.Errorf("%s: n2 has %d contacts, want %d", tt.name, got, tt.want)
-		}
-	}
-}
-
 // n2 stops answering at second 0.
 func TestVoterThatGoesOnCallingIsHeard(t *testing.T) {
 	start := time.Now()

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -62,7 +61,7 @@ func (s *Server) obstacle(out *clusterpb.FeaturesResponse, m *clusterpb.MemberFe
 		note("node %s does not answer, so what its program supports is not known (%s)", m.GetNodeId(), m.GetProblem())
 		return 0
 	case supported < s.maxLevel:
-		note("node %s runs %s, which supports level %d", m.GetNodeId(), cmp.Or(m.GetVersion(), "an older program"), supported)
+		note("node %s runs %s, which supports level %d", m.GetNodeId(), m.GetVersion(), supported)
 		return supported
 	default:
 		return supported

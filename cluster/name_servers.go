@@ -18,7 +18,7 @@ func (s *peerService) AskNameServers(ctx context.Context, req *clusterpb.AskName
 }
 
 // AskNameServersAtVoters has the other voters ask name servers, for which each needs at most the given time. It
-// returns the answers of each voter. One that does not respond, or runs an earlier release, has none.
+// returns the answers of each voter. One that does not respond has none.
 func (s *Server) AskNameServersAtVoters(ctx context.Context, req *clusterpb.AskNameServersRequest, needs time.Duration) [][]*clusterpb.NameServerAnswer {
 	members, _ := s.raft.Servers() // none before Raft has started
 	voters := slices.DeleteFunc(members, func(m raftnode.Server) bool { return m.ID == s.nodeID || m.Suffrage != raftnode.Voter })

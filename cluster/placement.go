@@ -196,9 +196,8 @@ func (s *Server) contenders(ctx context.Context, report *contactReport) (voters 
 			return c
 		}
 		c.hasKeys = slices.Contains(answering, id) && s.hasOurKeys(ctx, id)
-		// A voter is not fit if it runs an older program, which reports no location. Nor is a voter
-		// that is short of disk space, because it would hand leadership back.
-		c.isFit = c.hasKeys && locations[id] != nil && len(told[id].GetUnready()) == 0 && diskOfStatus(told[id]) == diskAmple
+		// A voter is not fit if it is short of disk space, because it would hand leadership back.
+		c.isFit = c.hasKeys && len(told[id].GetUnready()) == 0 && diskOfStatus(told[id]) == diskAmple
 		return c
 	})
 }
@@ -248,7 +247,7 @@ func (s *Server) placeLeader(ctx context.Context, timer *moveTimer, voters []con
 }
 
 // tellChosen tells a voter that an operator has named it as leader, by asking it to hand over to
-// itself. It need not lead yet, and older programs take no notice.
+// itself. It need not lead yet.
 func (s *Server) tellChosen(ctx context.Context, nodeID string) {
 	if nodeID == s.nodeID {
 		s.placement.setChosen(time.Now())

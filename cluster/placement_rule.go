@@ -26,8 +26,8 @@ type contender struct {
 	keepsUp   bool
 	hasKeys   bool
 	isDiskLow bool
-	// contacts is the number of other voters that it is in contact with. Unless tellsContacts is set,
-	// that is only what the leader can be sure of.
+	// contacts is the number of other voters that it is in contact with. It is 0 unless tellsContacts
+	// is set.
 	contacts      int
 	tellsContacts bool
 	priority      uint32

@@ -59,8 +59,7 @@ func (n *Node) ReadIndex(ctx context.Context) (uint64, error) {
 // If that term is the one that this node leads, and the two are a majority of the voters, nobody
 // else is asked. The argument of readRound needs only that each voter of a majority had this term at
 // some time after the read began, and that the index was taken after it began; their order does not
-// matter. In all other cases there is a round: for a replica, with more than three voters, and for
-// an older program, which sends no term.
+// matter. In all other cases there is a round: for a replica, and with more than three voters.
 func (n *Node) ReadIndexFor(ctx context.Context, callerID string, callerTerm uint64) (uint64, error) {
 	r, err := n.takingPart()
 	if err != nil {

@@ -199,7 +199,7 @@ func TestCallersTermReplacesTheRoundOnlyInAMajority(t *testing.T) {
 	expect("one of three voters", "n2", term, true)
 	expect("a voter in a later term", "n2", term+1, false)
 	expect("a voter in an earlier term", "n2", term-1, false)
-	expect("an older program", "n2", 0, false)
+	expect("no term", "n2", 0, false)
 	expect("a replica", "n4", term, false)
 	expect("a stranger", "n9", term, false)
 	expect("the leader itself", "n1", term, false)

@@ -102,8 +102,6 @@ const (
 	LevelROIDSuffix uint32 = 5
 	// LevelRoles adds roles, the two-person rule, manual review and change limits.
 	LevelRoles uint32 = 5
-	// LevelSerialRaise adds the command that raises a zone's serial.
-	LevelSerialRaise uint32 = 5
 	// LevelSigningEnd drops a zone's keys when signing ends or its layout changes, and waits for
 	// the parent first.
 	LevelSigningEnd uint32 = 5

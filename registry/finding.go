@@ -98,9 +98,6 @@ var faultRows = map[Fault]faultRow{
 	FaultNotTested:         {"not_tested", SeverityNote, "The test of SERVER could not be completed.", "reason", ""},
 }
 
-// IsKnown reports whether this program has the fault.
-func (f Fault) IsKnown() bool { return faultRows[f].code != "" }
-
 // String returns the fault's code for programs, which never changes.
 func (f Fault) String() string { return cmp.Or(faultRows[f].code, "unknown") }
 
@@ -111,7 +108,7 @@ func (f Fault) Severity() Severity { return cmp.Or(faultRows[f].severity, Severi
 // records.
 func (f Fault) IsDNSSEC() bool { return f >= FaultNoKeys && f <= FaultKeysDiffer }
 
-// Bounds that keep the findings of a poll message within MaxPollMessageOctets.
+// Bounds that keep the findings of a poll message within a row of 4 KiB.
 const (
 	// MaxStoredFindings is how many findings about one domain are committed.
 	MaxStoredFindings = 6

@@ -6,15 +6,9 @@ import (
 	"strings"
 )
 
-// Money is an amount in a currency.
-//
-// Here and in every field whose name ends in Minor, an amount counts hundredths unless it
-// HasThirdDecimal. Calculate with Sum, Times and CompareAmounts, or convert it with InThousandths. The
-// Unit of the currency says how amounts are read, rounded and written.
-type Money struct {
-	MinorUnits int64
-	Currency   string // ISO 4217 code
-}
+// In every field whose name ends in Minor, an amount counts hundredths unless it HasThirdDecimal.
+// Calculate with Sum, Times and CompareAmounts, or convert it with InThousandths. The Unit of the
+// currency says how amounts are read, rounded and written.
 
 // Unit is the smallest part of a currency. Stored.
 type Unit uint8

@@ -94,15 +94,8 @@ type PollQueue struct {
 	Head  uint64 // its Sequence, 0 if none waits
 }
 
-// Bounds of the poll queues. No message is dropped, unless a retention period for messages is set: a
-// registrar must learn of every transfer, and the registry cannot tell which of its messages it
-// could do without. So the length of a queue is bounded by what happens to the registrar's objects,
-// and by operators: a queue beyond PollQueueAlarm raises an alarm, because nobody reads it.
-const (
-	// PollQueueAlarm is a tenth of the portfolio of a large registrar; at 200 octets a message
-	// some 20 MB.
-	PollQueueAlarm = 100_000
-	// MaxPollMessageOctets bounds the row of one message; the texts in it are bounded where
-	// commands are checked.
-	MaxPollMessageOctets = 4096
-)
+// PollQueueAlarm is the length of a poll queue that raises an alarm, because nobody reads it: a tenth
+// of the portfolio of a large registrar, and at 200 octets a message some 20 MB. No message is dropped,
+// unless a retention period for messages is set: a registrar must learn of every transfer, and the
+// registry cannot tell which of its messages it could do without.
+const PollQueueAlarm = 100_000

@@ -10,6 +10,7 @@ import (
 
 // TestPollMessagesAreSmall puts the longest texts that commands may carry into one message.
 func TestPollMessagesAreSmall(t *testing.T) {
+	const maxOctets = 4096
 	long := func(octets int) string { return strings.Repeat("x", octets) }
 	at := time.Date(8999, 12, 31, 23, 59, 59, 0, time.UTC)
 	row := writeRow(&registry.PollMessage{
@@ -23,7 +24,7 @@ func TestPollMessagesAreSmall(t *testing.T) {
 		},
 		LowBalance: &registry.LowBalance{BalanceMinor: -1 << 62, ThresholdMinor: 1 << 62, CreditLimitMinor: 1 << 62, Currency: "EUR"},
 	}, pollMessageFields)
-	if len(row) > registry.MaxPollMessageOctets {
-		t.Errorf("the longest message takes %d octets, want at most %d", len(row), registry.MaxPollMessageOctets)
+	if len(row) > maxOctets {
+		t.Errorf("the longest message takes %d octets, want at most %d", len(row), maxOctets)
 	}
 }

@@ -31,12 +31,3 @@ func ErasureOf(r *clusterpb.ErasureRecord) Erasure {
 		By: r.GetBy(), At: Time(r.GetErasure().GetAtMs()), DoneAt: Time(r.GetDoneAtMs()), Left: r.GetLeft(),
 	}
 }
-
-// ErasureExtent returns how much of a contact an erasure removes. A node of an earlier release
-// reports only whether the contact stays, and the extent is then derived from that.
-func ErasureExtent(p *clusterpb.PlannedErasure) string {
-	if p.GetExtent() == "" && p.GetStays() {
-		return string(privacy.ErasesFormer)
-	}
-	return cmp.Or(p.GetExtent(), string(privacy.ErasesAll))
-}

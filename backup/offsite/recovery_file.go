@@ -77,7 +77,7 @@ func NewRecoveryFile(caDir string) (*RecoveryFile, error) {
 
 // NewSecret adds a secret for the copies to come.
 func (f *RecoveryFile) NewSecret() error {
-	key, err := age.GenerateX25519Identity() //nolint:staticcheck // nodes of 0.6.0 take no other kind of key
+	key, err := age.GenerateX25519Identity() //nolint:staticcheck // CheckRecipient takes no other kind of key
 	if err != nil {
 		return err
 	}

@@ -1937,7 +1937,7 @@ type StatusResponse struct {
 	Health *NodeHealth `protobuf:"bytes,540,opt,name=health,proto3" json:"health,omitempty"`
 	// The node has left Raft after a failure, and needs a restart.
 	Failed bool `protobuf:"varint,840,opt,name=failed,proto3" json:"failed,omitempty"`
-	// The node answers for no zone, is drained, or is about to exit. Older programs never set it.
+	// The node answers for no zone, is drained, or is about to exit.
 	NoDns bool `protobuf:"varint,841,opt,name=no_dns,json=noDns,proto3" json:"no_dns,omitempty"`
 	// Unset by programs that do not tell it.
 	Location *Location `protobuf:"bytes,720,opt,name=location,proto3" json:"location,omitempty"`
@@ -2446,7 +2446,7 @@ type NodeHealth struct {
 	UndeliveredAlarm string `protobuf:"bytes,1401,opt,name=undelivered_alarm,json=undeliveredAlarm,proto3" json:"undelivered_alarm,omitempty"`
 	// Why its last call of the outside monitor failed.
 	HeartbeatProblem string `protobuf:"bytes,1402,opt,name=heartbeat_problem,json=heartbeatProblem,proto3" json:"heartbeat_problem,omitempty"`
-	// Set by the releases that tell their secondaries.
+	// Always set. Only nodes of 0.8.0 read it.
 	TellsSecondaries bool `protobuf:"varint,1403,opt,name=tells_secondaries,json=tellsSecondaries,proto3" json:"tells_secondaries,omitempty"`
 	// By how much its machine's clock has been set forward since it started.
 	ClockJumpMs int64 `protobuf:"varint,1907,opt,name=clock_jump_ms,json=clockJumpMs,proto3" json:"clock_jump_ms,omitempty"`
@@ -2873,7 +2873,7 @@ type ServiceCertificate struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
 	Service     string                 `protobuf:"bytes,1,opt,name=service,proto3" json:"service,omitempty"`
 	ExpiresAtMs int64                  `protobuf:"varint,2,opt,name=expires_at_ms,json=expiresAtMs,proto3" json:"expires_at_ms,omitempty"`
-	// Releases up to 0.5.0 tell neither. Only the certificate of the node itself has its hosts.
+	// Only the certificate of the node itself has its hosts.
 	ValidFromMs int64    `protobuf:"varint,1400,opt,name=valid_from_ms,json=validFromMs,proto3" json:"valid_from_ms,omitempty"`
 	Hosts       []string `protobuf:"bytes,1401,rep,name=hosts,proto3" json:"hosts,omitempty"`
 	// Of the node's own certificate: when the CA that issued it ends.
@@ -6920,7 +6920,7 @@ type MembersResponse struct {
 	AnsweredBy string    `protobuf:"bytes,2,opt,name=answered_by,json=answeredBy,proto3" json:"answered_by,omitempty"`
 	LeaderId   string    `protobuf:"bytes,3,opt,name=leader_id,json=leaderId,proto3" json:"leader_id,omitempty"`
 	Members    []*Member `protobuf:"bytes,4,rep,name=members,proto3" json:"members,omitempty"`
-	// By the state of the node that answered. Earlier releases do not tell it.
+	// By the state of the node that answered.
 	PendingWork []*PendingWork `protobuf:"bytes,5,rep,name=pending_work,json=pendingWork,proto3" json:"pending_work,omitempty"`
 	// If the node that answered knows no leader: the leader of a node that it reaches, "" if none has one.
 	OthersLeaderId string `protobuf:"bytes,21,opt,name=others_leader_id,json=othersLeaderId,proto3" json:"others_leader_id,omitempty"`
@@ -11664,7 +11664,7 @@ type StateHashResponse struct {
 	// The index that the hash is of, at least the one asked for.
 	Index uint64 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
 	Hash  []byte `protobuf:"bytes,2,opt,name=hash,proto3" json:"hash,omitempty"`
-	// The node knows no leader. Releases up to 0.5.0 never set it.
+	// The node knows no leader.
 	LacksLeader   bool `protobuf:"varint,1400,opt,name=lacks_leader,json=lacksLeader,proto3" json:"lacks_leader,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -17493,7 +17493,7 @@ type TrustResponse struct {
 	Version     uint64         `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
 	Authorities [][]byte       `protobuf:"bytes,2,rep,name=authorities,proto3" json:"authorities,omitempty"`
 	Members     []*MemberTrust `protobuf:"bytes,3,rep,name=members,proto3" json:"members,omitempty"`
-	// While there are two authorities. Releases up to 0.6.0 tell none.
+	// While there are two authorities.
 	Dependents    []*AuthorityDependent `protobuf:"bytes,1900,rep,name=dependents,proto3" json:"dependents,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -18082,7 +18082,7 @@ type OverviewResponse struct {
 	// By TLD.
 	Keys        map[string]*KeyListResponse `protobuf:"bytes,4,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	Secondaries []*ZoneSecondary            `protobuf:"bytes,5,rep,name=secondaries,proto3" json:"secondaries,omitempty"`
-	// What follows is only in the overview of all zones, and releases up to 0.5.0 leave it out.
+	// What follows is only in the overview of all zones.
 	Escrow *EscrowStatusResponse `protobuf:"bytes,1400,opt,name=escrow,proto3" json:"escrow,omitempty"`
 	// The findings of the whole cluster, the most urgent first, and when they were made.
 	Findings      []*ClusterFinding `protobuf:"bytes,1401,rep,name=findings,proto3" json:"findings,omitempty"`
@@ -19437,7 +19437,7 @@ type ZoneStatus struct {
 	Waiting uint64 `protobuf:"varint,520,opt,name=waiting,proto3" json:"waiting,omitempty"`
 	// Set if a large part of the delegations has left within the last days.
 	Loss *ZoneLoss `protobuf:"bytes,820,opt,name=loss,proto3" json:"loss,omitempty"`
-	// The key_troubles in their parts. Nodes before 0.6.0 send none.
+	// The key_troubles in their parts.
 	KeyProblems []*KeyProblem `protobuf:"bytes,1450,rep,name=key_problems,json=keyProblems,proto3" json:"key_problems,omitempty"`
 	// When a walk from the parent first ended at the registry's own data; 0 if none has.
 	LiveSinceMs   int64 `protobuf:"varint,1456,opt,name=live_since_ms,json=liveSinceMs,proto3" json:"live_since_ms,omitempty"`

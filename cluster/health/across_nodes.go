@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"cadastre/registry"
 )
 
 // watchFindings adds what the nodes have found in their own metrics. A finding about the cluster or a
@@ -26,6 +28,22 @@ func (r *Reading) watchFindings(list *findingList) {
 				urgency: f.GetUrgency(), about: cmp.Or(f.GetAbout(), m.GetId()),
 				text:    f.GetText(),
 				command: f.GetCommand(),
+			})
+		}
+	}
+}
+
+// releaseFindings reports the nodes that were left running in an upgrade from a release before the
+// previous one. What they tell of themselves may be incomplete.
+func (r *Reading) releaseFindings(list *findingList) {
+	for _, m := range r.Members.GetMembers() {
+		hasToldRelease := m.GetVersion() != ""
+		if hasToldRelease && m.GetHealth().GetMaxFeatureLevel() < registry.PreviousReleaseLevel {
+			list.add(draft{
+				topic: TopicOther, kind: "ReleaseTooOld",
+				urgency: Soon, about: m.GetId(),
+				text:    "runs " + m.GetVersion() + ", which is too old to work beside this release, so findings may be missing",
+				command: `see docs/operators/upgrade.md, "From an older release: all nodes at once"`,
 			})
 		}
 	}

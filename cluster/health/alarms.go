@@ -7,8 +7,7 @@ func (r *Reading) alarmFindings(list *findingList) {
 	mayMail := false
 	for _, m := range r.Members.GetMembers() {
 		h := m.GetHealth()
-		isEarlyRelease := m.GetReachable() && h == nil // such a node does not tell whether it mails
-		if h.GetMailsFindings() || isEarlyRelease {
+		if h.GetMailsFindings() {
 			mayMail = true
 		}
 		if why := h.GetUndeliveredAlarm(); why != "" {

@@ -56,7 +56,7 @@ func wellReading() *Reading {
 		r.Members.Members = append(r.Members.Members, &clusterpb.Member{
 			Id: id, Votes: true, Reachable: true, AppliedIndex: 20000, Backup: &clusterpb.BackupState{}, SendsDeposits: true,
 			Health: &clusterpb.NodeHealth{Leads: id == "n1", FeatureLevel: 6, MaxFeatureLevel: 6, TrustedAuthorities: 1,
-				MailsFindings: true, TellsSecondaries: true},
+				MailsFindings: true},
 		})
 	}
 	return r
@@ -83,7 +83,9 @@ func troubles() map[string]trouble {
 		"CadastreAuthoritiesDiffer": func(_ *Reading, m *clusterpb.Member) { m.Health.TrustedAuthorities = 2 },
 		"CadastreBackupMissing":     func(_ *Reading, m *clusterpb.Member) { m.Backup.LastAtMs = in(-27 * time.Hour) },
 		"CadastreZoneHeld":          func(r *Reading, _ *clusterpb.Member) { r.Zones[0].HeldAtMs = in(0) },
-		"CadastreZoneKeys":          func(r *Reading, _ *clusterpb.Member) { r.Zones[0].KeyTroubles = []string{"a key is gone"} },
+		"CadastreZoneKeys": func(r *Reading, _ *clusterpb.Member) {
+			r.Zones[0].KeyProblems = []*clusterpb.KeyProblem{{Id: "1", Text: "a key is gone"}}
+		},
 		"CadastreSecondaryBehind": func(r *Reading, _ *clusterpb.Member) {
 			r.Secondaries = []*clusterpb.ZoneSecondary{{Zone: "example", Serial: 7, Held: 6, HeldAtMs: in(0), AcknowledgedAtMs: in(-15 * time.Minute)}}
 		},

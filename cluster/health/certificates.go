@@ -20,8 +20,8 @@ func certificateFinding(now time.Time, node string, c *clusterpb.ServiceCertific
 		return
 	}
 	advice := renewCommand
-	if stage == stageExpired {
-		advice = nodeRenewal(node, c)
+	if stage == stageExpired { // no command reaches the node
+		advice = identity.NodeIssueAdvice(node, c.GetHosts())
 	}
 	if c.GetService() != "node" {
 		// Tools renew a public certificate when a third of its life is left, however short its life is.
@@ -36,14 +36,6 @@ func certificateFinding(now time.Time, node string, c *clusterpb.ServiceCertific
 		text:    fmt.Sprintf("the certificate of its service %q %s", c.GetService(), text),
 		command: advice,
 	})
-}
-
-// nodeRenewal is the advice for a node whose certificate has expired, so that no command reaches it.
-func nodeRenewal(node string, c *clusterpb.ServiceCertificate) string {
-	if c.GetValidFromMs() == 0 { // an earlier release does not tell the certificate's hosts
-		return `see docs/operators/certificates.md, "Renew a node's certificate"`
-	}
-	return identity.NodeIssueAdvice(node, c.GetHosts())
 }
 
 // clientFindings warns of the certificates of staff, registrars and requesters. A client may have

@@ -80,6 +80,7 @@ func (r *Reading) Findings(now time.Time) []Finding {
 	r.zoneFindings(now, list)
 	r.escrowFindings(list)
 	r.endFindings(now, list)
+	r.releaseFindings(list)
 	r.agreementFindings(list)
 	r.watchFindings(list)
 	r.nameServerFindings(list)
@@ -252,7 +253,7 @@ func (r *Reading) zoneFindings(now time.Time, list *findingList) {
 			})
 		}
 		lossFinding(z, list)
-		for _, problem := range keyProblems(z) {
+		for _, problem := range z.GetKeyProblems() {
 			finding := draft{
 				topic: TopicKeys, kind: "ZoneKeys", detail: []string{problem.GetId()}, alert: "CadastreZoneKeys",
 				urgency: Now, about: tld,

@@ -2,7 +2,6 @@ package health
 
 import (
 	"slices"
-	"strconv"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/registry"
@@ -37,15 +36,4 @@ func usableKeys(keys []*clusterpb.ZoneKey, fits func(*clusterpb.ZoneKey) bool) [
 		isLost := len(k.GetHeldBy()) == 0
 		return !fits(k) || k.GetDs() == "" || isLost
 	})
-}
-
-// keyProblems returns the problems with a zone's keys. A node before 0.6.0 sends only their texts.
-func keyProblems(z *clusterpb.ZoneStatus) []*clusterpb.KeyProblem {
-	problems := z.GetKeyProblems()
-	if len(problems) == 0 {
-		for i, text := range z.GetKeyTroubles() {
-			problems = append(problems, &clusterpb.KeyProblem{Id: strconv.Itoa(i + 1), Text: text})
-		}
-	}
-	return problems
 }

@@ -29,10 +29,9 @@ func kindOfKey(key string) string {
 	return kind
 }
 
-// kindOf returns the kind of a node's finding. Earlier releases send no kind, so it is taken from the alert.
-// Their only findings without an alert are exits.
+// kindOf returns the kind of a node's finding. That of a rule over metrics is the name of its alert.
 func kindOf(f *clusterpb.NodeFinding) string {
-	return cmp.Or(f.GetKind(), strings.TrimPrefix(f.GetAlert(), "Cadastre"), KindExit)
+	return cmp.Or(f.GetKind(), strings.TrimPrefix(f.GetAlert(), "Cadastre"))
 }
 
 // KindExit is the kind of a finding about the end of a node's earlier run.

@@ -11,6 +11,7 @@ import (
 	dto "github.com/prometheus/client_model/go"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/registry"
 )
 
 // overviewWith returns the judged overview of a well cluster with a trouble.
@@ -32,6 +33,21 @@ func requireKeys(t *testing.T, name string, cause trouble, want ...string) {
 	if !slices.Equal(got, want) {
 		t.Errorf("%s: the keys are %q, want %q", name, got, want)
 	}
+}
+
+func TestOnlyThePreviousReleaseMayRunBesideThisOne(t *testing.T) {
+	runs := func(level uint32) trouble {
+		return func(_ *Reading, m *clusterpb.Member) {
+			m.Version = "some release"
+			m.Health.MaxFeatureLevel = level
+		}
+	}
+	requireKeys(t, "the previous release", runs(registry.PreviousReleaseLevel))
+	requireKeys(t, "an older release", runs(registry.PreviousReleaseLevel-1), "ReleaseTooOld/n2")
+	requireKeys(t, "a release that tells no health", func(_ *Reading, m *clusterpb.Member) {
+		m.Version = "(devel)"
+		m.Health = nil
+	}, "ReleaseTooOld/n2")
 }
 
 func certificate(service string, life, left time.Duration) trouble {
@@ -88,9 +104,6 @@ func TestSecondariesOfAllNodes(t *testing.T) {
 	requireKeys(t, "its node lags", fed(5, 7, 0))
 	requireKeys(t, "the judging node lags", fed(9, 9, 0))
 	requireKeys(t, "ahead", fed(7, 9, 0), "SecondaryAhead/example/far")
-	requireKeys(t, "an earlier release", func(_ *Reading, m *clusterpb.Member) {
-		m.Health.TellsSecondaries = false
-	}, "SecondariesUnknown/n2")
 	requireKeys(t, "the last of too many", func(_ *Reading, m *clusterpb.Member) {
 		own := slices.Repeat([]*clusterpb.ZoneSecondary{{Name: "well", Zone: "example"}}, maxToldSecondaries)
 		own = append(own, &clusterpb.ZoneSecondary{Name: "dead", Zone: "example", Error: "no answer"})

@@ -159,21 +159,11 @@ type RetiredServer struct {
 	Address   netip.Addr
 }
 
-// nameServerFindings reports nodes whose secondaries are unknown, and name servers that still have the
-// address of a removed node.
+// nameServerFindings reports name servers that still have the address of a removed node.
 func (r *Reading) nameServerFindings(list *findingList) {
 	var inUse []string
 	for _, m := range r.Members.GetMembers() {
 		inUse = append(inUse, m.GetRaftAddress(), m.GetGrpcAddress(), m.GetDnsAddress())
-		isEarlierRelease := m.GetHealth() != nil && !m.GetHealth().GetTellsSecondaries()
-		if isEarlierRelease && m.GetId() != r.Members.GetAnsweredBy() {
-			list.add(draft{
-				topic: TopicOther, kind: "SecondariesUnknown",
-				urgency: Note, about: m.GetId(),
-				text:    "runs an earlier release, which does not tell other nodes of its secondaries",
-				command: "cadastre zone secondaries --addr " + m.GetGrpcAddress(),
-			})
-		}
 	}
 	for _, s := range r.Secondaries {
 		inUse = append(inUse, s.GetAddress())

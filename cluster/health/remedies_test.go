@@ -19,14 +19,14 @@ var untriedRemedies = map[string][]string{
 	printsNoCommand: {
 		"NoLeader", "CutOff", "NodeProblem", "NodeLags", "DiskLow", "ClocksDiffer", "TwoLeaders", "Unread", "BackupMissing",
 		"EscrowNoSender", "SecondaryAhead", "HeartbeatFails", "NoAlarms", "PinnedCertificate", "APIToken", "EscrowKey",
-		"OffsiteFails", "OffsiteStale", "OffsiteStopped", "ParentUnwatched",
+		"OffsiteFails", "OffsiteStale", "OffsiteStopped", "ParentUnwatched", "ReleaseTooOld",
 	},
 	"the command only shows the cause, which a person has to remove": {
 		"LeaderSilent", "CommitSlow", "MailBroken", "MailFailed", "AlarmUndelivered", "TrademarkListStale",
 		"TrademarkReportsLate", "TrademarkReportsRejected", "ClosingWaits", "ZoneNotPublished", "SignaturesNotRenewed",
 		"SignaturesExpire", "DNSServerFailures", "TransfersFail", "Unconfirmed", "PlanStopped", "TLDFollows",
 		"WebhookFails", "DataRequestOverdue", "ChangeSurge", "RegistrarChangesHeld", "TLDRemoval", "Deposit",
-		"SecondaryBehind", "SecondariesUnknown", "BackupUnusable", "NamesWaitForBooks", "NamesWithoutHolder", "ErasureSlow",
+		"SecondaryBehind", "BackupUnusable", "NamesWaitForBooks", "NamesWithoutHolder", "ErasureSlow",
 	},
 	"the command is a stopgap, and the finding stays": {"NoBackups", "BackupStale", "TokenOutOfReach"},
 	"the command is due only after hours or days of the machine's clock": {

@@ -69,7 +69,7 @@ func (m *importer) predict(r *record, a answer) {
 		return
 	}
 	next := a.forecast
-	if next == nil { // in a rehearsal, or from a node of 0.5.0
+	if next == nil { // in a rehearsal
 		if !a.isChange() && (m.DryRun || !a.hasArrived()) {
 			return
 		}

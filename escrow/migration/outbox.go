@@ -147,7 +147,7 @@ func splitResult(c *fsmpb.ObjectImport, result *fsmpb.Result) []answer {
 	forecasts := result.GetForecasts()
 	for i, o := range c.GetObjects() {
 		answers[i].outcome = core.ImportOutcome(result.GetImported()[i])
-		if o.GetDryRun() != nil && len(forecasts) > 0 { // a node of 0.5.0 sends none
+		if o.GetDryRun() != nil && len(forecasts) > 0 {
 			answers[i].forecast = forecasts[0]
 			forecasts = forecasts[1:]
 		}

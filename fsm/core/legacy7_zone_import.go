@@ -11,7 +11,7 @@ import (
 	"cadastre/store"
 )
 
-// Only old logs, and the command line of releases up to 0.4.0, have domain_import and host_import.
+// Only old logs have domain_import and host_import.
 
 // domainImport registers a delegation of an existing zone. It is all or nothing, and doing it again changes nothing.
 func (r *Context) domainImport(c *fsmpb.DomainImport) (*fsmpb.Result, error) {

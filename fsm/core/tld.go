@@ -71,7 +71,7 @@ func (r *Context) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 	r.beginNotices(tld)
 	r.beginRekeying(old, tld)
 	r.beginRegistrantCounts(old, tld)
-	if first := tld.Policy.FirstSerial; first != 0 && (!exists || old.Policy.FirstSerial != first) { // from registry.LevelSerialRaise on
+	if first := tld.Policy.FirstSerial; first != 0 && (!exists || old.Policy.FirstSerial != first) { // from level 5 on
 		r.tx.RaiseSerial(tld.Name, first)
 	}
 	if !exists {

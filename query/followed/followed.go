@@ -5,7 +5,6 @@ package followed
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"cadastre/fsm/core"
@@ -37,10 +36,6 @@ const (
 	WithAddresses List = "with-addresses"
 	// HostName has the name of the host with Request.ROID, if there is one.
 	HostName List = "host-name"
-	// Delegations and Glue have the records that domains and hosts give, as lines of a zone file. Only the
-	// command line of 0.4.0 asks for them.
-	Delegations List = "delegations"
-	Glue        List = "glue"
 )
 
 // A page looks at up to pageRows rows, and ends after pageBytes, well below gRPC's limit.
@@ -130,18 +125,6 @@ func Read(tx *store.ReadTx, req *Request) (*Page, error) {
 	case HostName:
 		kind, name, found := tx.ROID(req.ROID)
 		p.addIf(found && kind == registry.KindHost, name)
-	case Delegations:
-		tx.EachDomainAfter(req.After, func(d *registry.Domain) bool {
-			if d.TLD == tld.Name {
-				p.addDomain(tx, tld, d)
-			}
-			return p.hasRoomAfter(string(d.Name))
-		})
-	case Glue:
-		tx.EachHostFrom("", req.After, func(name registry.DomainName) bool {
-			p.addRecords(tx, tld, name)
-			return p.hasRoomAfter(string(name))
-		})
 	default:
 		return nil, &registry.Error{Code: registry.CodeParameterSyntax, Field: "list", Value: string(req.List), Reason: "there is no such list"}
 	}
@@ -165,25 +148,4 @@ func (p *Page) readDue(tx *store.ReadTx, req *Request) error {
 		return !at.After(req.AsOf) && p.hasRoomAfter(fmt.Sprintf("%d %s", at.UnixMilli(), name))
 	})
 	return nil
-}
-
-func (p *Page) addDomain(tx *store.ReadTx, tld *registry.TLD, d *registry.Domain) {
-	p.addRecords(tx, tld, d.Name)
-	if d.IsParkable() {
-		p.addRecords(tx, tld, registry.ParkedWWW(d.Name))
-	}
-	for _, attribute := range d.HostAttributes {
-		p.addRecords(tx, tld, attribute.Name)
-	}
-}
-
-func (p *Page) addRecords(tx *store.ReadTx, tld *registry.TLD, owner registry.DomainName) {
-	if !owner.IsBelow(tld.Name) {
-		return
-	}
-	var lines []string
-	for _, rr := range zone.Content(tx, tld, owner, 0) {
-		lines = append(lines, rr.String())
-	}
-	p.addIf(len(lines) > 0, strings.Join(lines, "\n"))
 }

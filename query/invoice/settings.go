@@ -212,8 +212,8 @@ func (d *BillingDetails) Command(registrar string) (*fsmpb.Command, error) {
 
 // Replace prepares s to replace the old settings entirely. It sets TaxChanges to an empty list,
 // which confirms that whatever s lacks is to be removed. It does so only where the confirmation is
-// needed, because a cluster of version 0.3.0 does not know it. If the language changes and the
-// texts do not, Replace also drops the texts.
+// needed, because a cluster below LevelKeptTaxSettings refuses it. If the language changes and
+// the texts do not, Replace also drops the texts.
 func (s *BillingSettings) Replace(old *BillingSettings) {
 	if s.Language != old.Language && slices.Equal(s.Texts, old.Texts) {
 		s.Texts = nil

@@ -14,17 +14,15 @@ type soleFault struct {
 	// every says that the fault comes once in so many rounds, on average. Faults that take minutes
 	// are rare.
 	every int
-	// needsUpgrade is set if earlier releases do not survive the fault.
-	needsUpgrade bool
 }
 
 func (s *Soak) soleFaults() []soleFault {
 	return []soleFault{
-		{"power cut everywhere", func(context.Context) error { return s.cutAllPower() }, powerCutEvery, false},
-		{"slow syncs", s.withResolver(s.slowSyncs, false), slowFaultEvery, true},
-		{"slow syncs everywhere", s.withResolver(s.slowSyncs, true), slowFaultEvery, true},
-		{"slow and behind", s.withResolver(s.slowAndBehind, false), slowFaultEvery, true},
-		{"slow and behind everywhere", s.withResolver(s.slowAndBehind, true), slowFaultEvery, true},
+		{"power cut everywhere", func(context.Context) error { return s.cutAllPower() }, powerCutEvery},
+		{"slow syncs", s.withResolver(s.slowSyncs, false), slowFaultEvery},
+		{"slow syncs everywhere", s.withResolver(s.slowSyncs, true), slowFaultEvery},
+		{"slow and behind", s.withResolver(s.slowAndBehind, false), slowFaultEvery},
+		{"slow and behind everywhere", s.withResolver(s.slowAndBehind, true), slowFaultEvery},
 	}
 }
 
@@ -49,11 +47,6 @@ func (s *Soak) CheckFaults() error {
 			return fmt.Errorf("there is no fault %q: choose among %s", name, strings.Join(FaultNames(), ", "))
 		}
 	}
-	for _, f := range s.soleFaults() {
-		if f.needsUpgrade && s.UpgradeTo != "" && slices.Contains(s.Faults, flagName(f.name)) {
-			return fmt.Errorf("earlier releases do not survive the fault %s: play it without an upgrade", flagName(f.name))
-		}
-	}
 	return nil
 }
 
@@ -66,7 +59,7 @@ func (s *Soak) choose(round int) (*soleFault, []fault) {
 	}
 	isLeftOut := func(name string) bool { return len(chosen) > 0 && !slices.Contains(chosen, flagName(name)) }
 	mixed := slices.DeleteFunc(s.faults(), func(f fault) bool { return isLeftOut(f.name) })
-	sole := slices.DeleteFunc(s.soleFaults(), func(f soleFault) bool { return isLeftOut(f.name) || (f.needsUpgrade && s.UpgradeTo != "") })
+	sole := slices.DeleteFunc(s.soleFaults(), func(f soleFault) bool { return isLeftOut(f.name) })
 	if len(mixed) == 0 {
 		return &sole[s.random.IntN(len(sole))], nil
 	}

@@ -348,9 +348,9 @@ func (s *Soak) freezeBriefly(_ context.Context, id string) (func(context.Context
 }
 
 // freezeUntilNoticed lets a disk hang until the node's watchdog has noticed. The node must then
-// rejoin by itself. Only an earlier release may exit, and is started again.
+// rejoin by itself.
 func (s *Soak) freezeUntilNoticed(_ context.Context, id string) (func(context.Context) error, error) {
-	const hangs, exits = "the disk hangs", "did not finish within"
+	const hangs = "the disk hangs"
 	before := strings.Count(s.Cluster.PresentLog(id), hangs)
 	err := s.Cluster.Freeze(id)
 	return func(ctx context.Context) error {
@@ -360,16 +360,7 @@ func (s *Soak) freezeUntilNoticed(_ context.Context, id string) (func(context.Co
 			}
 			return nil
 		})
-		if err := errors.Join(noticed, s.Cluster.Thaw(id)); err != nil {
-			return err
-		}
-		if s.UpgradeTo == "" || !strings.Contains(s.Cluster.PresentLog(id), exits) {
-			return nil
-		}
-		if err := s.Cluster.AwaitEnd(id, endTimeout); err != nil {
-			return err
-		}
-		return s.Cluster.StartNode(id)
+		return errors.Join(noticed, s.Cluster.Thaw(id))
 	}, err
 }
 

@@ -19,10 +19,8 @@ func TestSoakPlaysEachChosenFaultFirst(t *testing.T) {
 			t.Errorf("round %d has %v and %v, want %s", i+1, sole, mixed, want)
 		}
 	}
-	for _, bad := range []*Soak{{Faults: []string{"slow"}}, {Faults: []string{"slow-syncs"}, UpgradeTo: "program"}} {
-		if bad.CheckFaults() == nil {
-			t.Errorf("%q is accepted", bad.Faults)
-		}
+	if bad := (&Soak{Faults: []string{"slow"}}); bad.CheckFaults() == nil {
+		t.Errorf("%q is accepted", bad.Faults)
 	}
 }
 

@@ -127,7 +127,7 @@ func showClosed(ctx context.Context, a *cli.App, client *cli.Client, m *invoice.
 	if err != nil { // the month is closed all the same
 		t = &invoice.MonthTotals{
 			Totals:   []invoice.CurrencyTotals{},
-			Warnings: []string{fmt.Sprintf("The node gave no totals, as one of 0.3.0 does not; see: cadastre billing export --month %s (%v)", m.Month, err)},
+			Warnings: []string{fmt.Sprintf("The node gave no totals; see: cadastre billing export --month %s (%v)", m.Month, err)},
 		}
 	}
 	closed := fmt.Sprintf("%sClosed %s. Accounts: %d. Invoices and credit notes: %d issued by the closing.", totalsTable(t), m.Month, m.Accounts, m.Invoices)

@@ -13,7 +13,7 @@ import (
 	"cadastre/query/invoice"
 )
 
-// nodeWithoutTotals refuses to give them, as a node of 0.3.0 does.
+// nodeWithoutTotals refuses to give them.
 type nodeWithoutTotals struct{ clusterpb.AdminClient }
 
 func (nodeWithoutTotals) Billing(context.Context, *clusterpb.BillingRequest, ...grpc.CallOption) (clusterpb.Admin_BillingClient, error) {

@@ -9,8 +9,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
@@ -97,7 +95,7 @@ func (c *Client) Try(ctx context.Context, commands ...*fsmpb.Command) error {
 	defer cancel()
 	response, err := c.DryRun(ctx, &clusterpb.DryRunRequest{Commands: commands})
 	if err != nil {
-		return dryRunError(err)
+		return UserError(err)
 	}
 	report := &dryRunReport{DryRun: true, Findings: []string{}}
 	for i, result := range response.GetResults() {
@@ -147,30 +145,16 @@ func (r *dryRunReport) add(command *fsmpb.Command, result *fsmpb.Result) {
 	}
 }
 
-// TryCheck returns the result of a command whose check flag is set. It uses a dry run, which leaves
-// nothing in the audit log. It commits the command only if the node is too old for dry runs.
-func (c *Client) TryCheck(ctx context.Context, check *fsmpb.Command) (*fsmpb.Result, error) {
-	result, isTried, err := c.TryOne(ctx, check)
-	if err != nil || isTried {
-		return result, err
-	}
-	return c.Commit(ctx, check)
-}
-
-// TryOne returns the result that a command would have. isTried is false if the node is too old for
-// dry runs.
-func (c *Client) TryOne(ctx context.Context, command *fsmpb.Command) (result *fsmpb.Result, isTried bool, err error) {
+// TryOne returns the result that a command would have. It leaves nothing in the audit log.
+func (c *Client) TryOne(ctx context.Context, command *fsmpb.Command) (*fsmpb.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, AdminTimeout)
 	defer cancel()
 	response, err := c.DryRun(ctx, &clusterpb.DryRunRequest{Commands: []*fsmpb.Command{command}})
-	if status.Code(err) == codes.Unimplemented {
-		return nil, false, nil
-	}
 	if err != nil {
-		return nil, false, UserError(err)
+		return nil, UserError(err)
 	}
-	result = response.GetResults()[0]
-	return result, true, fsm.ResultError(result)
+	result := response.GetResults()[0]
+	return result, fsm.ResultError(result)
 }
 
 // TryCall is Try for a change of the cluster itself.
@@ -182,18 +166,11 @@ func (c *Client) TryCall(ctx context.Context, request *clusterpb.DryRunCallReque
 	defer leader.Close()
 	response, err := leader.DryRunCall(ctx, request)
 	if err != nil {
-		return dryRunError(err)
+		return UserError(err)
 	}
 	findings := []string{"The cluster would accept this."}
 	if levels := response.GetLevels(); levels != nil {
 		findings = append(findings, fmt.Sprintf("The feature level is %d, and would then be %d.", levels.GetFromLevel(), levels.GetLevel()))
 	}
 	return &dryRunReport{DryRun: true, NeedsApproval: response.GetNeedsApproval(), Findings: findings}
-}
-
-func dryRunError(err error) error {
-	if status.Code(err) == codes.Unimplemented {
-		return errors.New("the node is too old for this dry run, and nothing was changed: upgrade it first")
-	}
-	return UserError(err)
 }

@@ -8,8 +8,6 @@ import (
 	"path/filepath"
 
 	"github.com/spf13/cobra"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"cadastre/backup"
 	"cadastre/cluster/clusterpb"
@@ -70,9 +68,6 @@ func checkNode(ctx context.Context, flags *cli.ConnFlags, printer *checkPrinter)
 		return cli.UserError(err)
 	}
 	chunk, err := stream.Recv()
-	if status.Code(err) == codes.Unimplemented {
-		return errors.New("this node runs a release without cadastre check: upgrade it, or take a backup and use --backup")
-	}
 	if err != nil {
 		return cli.UserError(err)
 	}

@@ -59,7 +59,7 @@ func featuresText(r *clusterpb.FeaturesResponse) string {
 	for _, m := range r.GetMembers() {
 		supports := "unknown"
 		if m.GetReachable() {
-			supports = fmt.Sprintf("%d to %d", max(1, m.GetMinLevel()), max(1, m.GetMaxLevel()))
+			supports = fmt.Sprintf("%d to %d", m.GetMinLevel(), m.GetMaxLevel())
 		}
 		rows = append(rows, []string{m.GetNodeId(), supports, cmp.Or(m.GetVersion(), "-"), m.GetProblem()})
 	}

@@ -2,14 +2,11 @@ package clustercmd
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/spf13/cobra"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
@@ -86,9 +83,6 @@ func exportNode(ctx context.Context, flags *cli.ConnFlags, request *clusterpb.Ex
 		return cli.UserError(err)
 	}
 	chunk, err := stream.Recv()
-	if status.Code(err) == codes.Unimplemented {
-		return errors.New("this node runs a release without cadastre export: upgrade it, or take a backup and use --backup")
-	}
 	if err != nil {
 		return cli.UserError(err)
 	}

@@ -3,6 +3,7 @@ package clustercmd
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -53,42 +54,30 @@ node answers.`,
 // if the caller's own certificate expires soon.
 func readOverview(ctx context.Context, client *cli.Client) (*health.Reading, []health.Finding, error) {
 	reported, err := client.Overview(ctx, &clusterpb.OverviewRequest{Fresh: true})
-	if err != nil || reported.GetJudgedAtMs() == 0 {
-		reported, err = judgeHere(ctx, client, reported, err)
+	if err != nil {
+		reported, err = judgeMembers(ctx, client, err)
 	}
 	if err != nil {
 		return nil, nil, cli.UserError(err)
+	}
+	if reported.GetJudgedAtMs() == 0 {
+		return nil, nil, errors.New("the node has not judged its state: use the command line of its release")
 	}
 	name := client.Credentials.Identity().Name
 	expires := client.Credentials.Certificate().NotAfter
 	return health.ReadingOf(reported), health.WithCaller(health.FindingsOf(reported), name, expires, time.Now()), nil
 }
 
-// judgeHere computes the findings in the client when the node has not computed them. The overview
-// of a release up to 0.5.0 has no findings and no deposits, and its members may be some seconds
-// old.
-//
-// failure is the error of the Overview call, which fails on a hanging disk or with release 0.1.0.
-// In that case the members alone still show what is wrong.
-func judgeHere(
-	ctx context.Context, client *cli.Client, reported *clusterpb.OverviewResponse, failure error,
-) (_ *clusterpb.OverviewResponse, err error) {
-	unread := map[string]error{}
-	if failure != nil {
-		reported = &clusterpb.OverviewResponse{}
-		unread["zones"] = cli.UserError(failure)
-	}
-	if reported.Members, err = client.Members(ctx, &clusterpb.MembersRequest{}); err != nil {
+// judgeMembers makes the findings from the members alone, which still show what is wrong when the
+// Overview call has failed, as it does on a hanging disk.
+func judgeMembers(ctx context.Context, client *cli.Client, failure error) (*clusterpb.OverviewResponse, error) {
+	members, err := client.Members(ctx, &clusterpb.MembersRequest{})
+	if err != nil {
 		return nil, err
 	}
-	// without a leader, EscrowStatus would wait for one
-	if failure == nil && health.ReadingOf(reported).HasLeader() {
-		if reported.Escrow, err = client.EscrowStatus(ctx, &clusterpb.EscrowStatusRequest{}); err != nil {
-			unread["escrow"] = cli.UserError(err)
-		}
-	}
+	reported := &clusterpb.OverviewResponse{Members: members}
 	reading := health.ReadingOf(reported)
-	reading.Unread = unread
+	reading.Unread = map[string]error{"zones": cli.UserError(failure)}
 	reading.Judge(reported, time.Now())
 	return reported, nil
 }

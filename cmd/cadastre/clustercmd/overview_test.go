@@ -45,6 +45,7 @@ func TestFindings(t *testing.T) {
 			Id: id, Role: uint32(registry.RoleVoter), InRaft: true, Votes: true, Reachable: true, AppliedIndex: 20000, ClockMs: in(0),
 			Certificates: []*clusterpb.ServiceCertificate{{Service: "node", ExpiresAtMs: in(200 * day)}},
 			Backup:       &clusterpb.BackupState{LastAtMs: in(-10 * time.Hour)},
+			Health:       &clusterpb.NodeHealth{MailsFindings: true},
 		})
 	}
 	zone := &clusterpb.ZoneStatus{Tld: "example", Serial: 7, SignedAs: "nsec3 13/1", FirstExpiryMs: in(9 * day)}

@@ -70,6 +70,7 @@ func newImportCSVCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	o := &tableImport{}
 	o.prepare = o.readSettings
 	source := &o.source
+	var zones []string
 	cmd := &cobra.Command{
 		Use:   "csv",
 		Short: "Import a registry from CSV files or workbooks",
@@ -82,6 +83,11 @@ func newImportCSVCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			first := cmp.Or(source.Domains, source.Contacts, source.Hosts, source.Registrars)
 			if first == "" {
 				return &cli.UsageError{Reason: "--domains FILE is required, or one of --contacts, --hosts and --registrars"}
+			}
+			for _, file := range zones {
+				if file != "" && !slices.Contains(source.Zones, file) {
+					source.Zones = append(source.Zones, file)
+				}
 			}
 			if len(source.Zones) > 0 && source.Domains == "" {
 				return &cli.UsageError{Reason: "--zone needs --domains; a zone file alone is for: cadastre import zone"}
@@ -101,27 +107,12 @@ func newImportCSVCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	f.StringVar(&source.Hosts, "hosts", "", "the table of hosts")
 	f.StringVar(&source.Registrars, "registrars", "", "the table of registrars, or their ids under the headings old,new")
 	f.StringArrayVar(&o.sheets, "sheet", nil, "a sheet of the workbook to read, as NAME, or as in contacts=NAME if there are several tables (repeatable)")
-	f.Var((*fileList)(&source.Zones), "zone", "a zone file with the name servers, glue and DS records of the domains, as FILE or TLD=FILE (repeatable)")
+	f.StringArrayVar(&zones, "zone", nil, "a zone file with the name servers, glue and DS records of the domains, as FILE or TLD=FILE (repeatable)")
 	f.StringVar(&source.Registrar, "registrar", "", "the registrar of all rows that have no sponsor")
 	f.StringVar(&source.Map, "map", "", "TOML file that maps the tables' headings and values to Cadastre's")
 	f.TimeVar(&source.AsOf, "as-of", time.Time{}, []string{time.RFC3339}, "when the tables were exported, such as 2027-03-01T02:00:00Z (default: now)")
 	a.AddEncodingFlag(f)
 	return cmd
-}
-
-// fileList is a repeatable flag that collects its values. It reports the type "string", because the
-// flag was released with that type.
-type fileList []string
-
-func (l *fileList) String() string { return strings.Join(*l, " ") }
-
-func (l *fileList) Type() string { return "string" }
-
-func (l *fileList) Set(file string) error {
-	if file != "" && !slices.Contains(*l, file) {
-		*l = append(*l, file)
-	}
-	return nil
 }
 
 // tableImport is an import of tables.

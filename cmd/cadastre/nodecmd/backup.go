@@ -12,8 +12,6 @@ import (
 
 	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"cadastre/backup"
 	"cadastre/cluster/health"
@@ -84,8 +82,7 @@ func saveBackup(ctx context.Context, a *cli.App, flags *cli.ConnFlags, out strin
 	if err != nil {
 		return nil, err
 	}
-	// A node of an earlier release has no erasures, and does not know the call.
-	if _, err := cli.SaveErasureList(ctx, client, filepath.Dir(out)); err != nil && status.Code(err) != codes.Unimplemented {
+	if _, err := cli.SaveErasureList(ctx, client, filepath.Dir(out)); err != nil {
 		return nil, fmt.Errorf("%s is saved, but the list of erasures beside it is not: %w", out, cli.UserError(err))
 	}
 	return info, nil

@@ -70,9 +70,8 @@ within a week. This cannot be undone, not even by restoring a backup.`,
 			if err != nil {
 				return err
 			}
-			erase.Id = plan.GetContacts()[0].GetRoid() // the fallback for an older node, whose plan has no command
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ContactErase{ContactErase: cmp.Or(plan.GetCommand(), erase)}})
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ContactErase{ContactErase: plan.GetCommand()}})
 				if err != nil {
 					return cli.WithFindings(err, peopleAndMoney(plan))
 				}
@@ -106,7 +105,7 @@ func peopleAndMoney(plan *clusterpb.ErasurePlanResponse) (lines []string) {
 func erasurePlanText(plan *clusterpb.ErasurePlanResponse) string {
 	rows := [][]string{{"CONTACT", "ROID", "REGISTRAR", "ERASURE"}}
 	for _, c := range plan.GetContacts() {
-		rows = append(rows, []string{cli.Printable(c.GetId()), c.GetRoid(), c.GetSponsor(), cmp.Or(c.GetSummary(), jsondoc.ErasureExtent(c))})
+		rows = append(rows, []string{cli.Printable(c.GetId()), c.GetRoid(), c.GetSponsor(), c.GetSummary()})
 	}
 	text := cli.FormatTable(rows)
 	if count := plan.GetUnrelatedQuotes(); count > 0 {
@@ -145,7 +144,7 @@ func leftByErasures(plan *clusterpb.ErasurePlanResponse, records []*clusterpb.Er
 func printErasure(a *cli.App, plan *clusterpb.ErasurePlanResponse, index uint64, left []string, isDone bool) error {
 	var contacts []erasedContact
 	for _, c := range plan.GetContacts() {
-		contacts = append(contacts, erasedContact{ID: c.GetId(), ROID: c.GetRoid(), Erased: jsondoc.ErasureExtent(c)})
+		contacts = append(contacts, erasedContact{ID: c.GetId(), ROID: c.GetRoid(), Erased: c.GetExtent()})
 	}
 	text := "Erased. The data leaves the files of all nodes within a week."
 	if len(left) > 0 {

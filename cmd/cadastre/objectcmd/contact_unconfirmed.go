@@ -6,9 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/registry"
@@ -28,7 +25,7 @@ func listUnconfirmed(ctx context.Context, client *cli.Client, checked []string) 
 	ctx, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
 	defer cancel()
 	answer, err := client.UnconfirmedContacts(ctx, &clusterpb.UnconfirmedContactsRequest{Id: checked[0]})
-	if err != nil && status.Code(err) != codes.Unimplemented { // which a node of an earlier release answers
+	if err != nil {
 		return others, []string{fmt.Sprintf("The holder's other contacts could not be listed: %v.", cli.UserError(err))}
 	}
 	for _, c := range answer.GetContacts() {

@@ -84,10 +84,5 @@ func statementText(a *cli.App, d *jsondoc.Statement) string {
 		note := slices.DeleteFunc([]string{e.Invoice, e.Reference, e.Reason}, func(text string) bool { return text == "" })
 		rows = append(rows, []string{fmt.Sprint(e.Number), e.At, e.Kind, e.Object, cli.FormatNonZero(uint64(e.Years)), e.Amount, e.Balance, cli.FormatNonZero(e.Undoes), strings.Join(note, ", ")})
 	}
-	if note := len(rows[0]) - 1; !slices.ContainsFunc(rows[1:], func(row []string) bool { return row[note] != "" }) {
-		for i := range rows { // without notes the table is that of earlier releases
-			rows[i] = rows[i][:note]
-		}
-	}
 	return strings.TrimRight(a.FormatNameTable(rows), "\n") + fmt.Sprintf("\nThe statement ends at %s %s; the account holds %s now.", d.Closing, d.Currency, d.Balance)
 }

@@ -117,7 +117,7 @@ func moveRegistrar(ctx context.Context, a *cli.App, client *cli.Client, move *fs
 func checkMove(ctx context.Context, client *cli.Client, move *fsmpb.RegistrarMove, dryRun bool) (underway bool, err error) {
 	send := client.Commit
 	if dryRun {
-		send = client.TryCheck
+		send = client.TryOne
 	}
 	check := &fsmpb.RegistrarMove{Id: move.GetId(), To: move.GetTo(), Tld: move.GetTld(), Check: true}
 	result, err := send(ctx, &fsmpb.Command{Reason: "to see whether it is possible", Body: &fsmpb.Command_RegistrarMove{RegistrarMove: check}})

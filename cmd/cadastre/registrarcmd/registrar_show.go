@@ -64,9 +64,6 @@ func registrarText(a *cli.App, d *jsondoc.Registrar) string {
 // checklistText formats the onboarding checklist. While the registrar is in the state testing, it
 // also lists the operations of the test and the commands for the open steps.
 func checklistText(d *jsondoc.Registrar) string {
-	if len(d.Checklist) == 0 { // the node runs an earlier release
-		return ""
-	}
 	isTesting := d.State == registry.RegistrarTesting.String()
 	box := map[bool]string{true: "[x] ", false: "[ ] "}
 	next := map[string]string{

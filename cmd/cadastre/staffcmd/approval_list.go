@@ -16,7 +16,6 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
-	"cadastre/registry"
 )
 
 // maxListedValues is how many values of a list inside a proposal a row of a table shows.
@@ -88,10 +87,7 @@ func readProposals(ctx context.Context, client *cli.Client, all bool) ([]jsondoc
 			return nil, cli.UserError(err)
 		}
 		for _, p := range page.GetProposals() {
-			// A node of an earlier release does not filter.
-			if state := registry.ProposalState(p.GetState()); all || (state != registry.ProposalApproved && state != registry.ProposalRefused) {
-				documents = append(documents, jsondoc.ProposalOf(p))
-			}
+			documents = append(documents, jsondoc.ProposalOf(p))
 		}
 		request.After = page.GetNextAfter()
 		if request.GetAfter() == 0 {

@@ -148,7 +148,7 @@ func openCase(ctx context.Context, a *cli.App, client *cli.Client, open *fsmpb.C
 	send := client.Commit
 	open.Check = dryRun
 	if dryRun {
-		send = client.TryCheck
+		send = client.TryOne
 	}
 	var waiting cli.PendingProposals
 	for first := true; first || len(fit) > 0; first = false {

@@ -44,7 +44,7 @@ func previewWidening(ctx context.Context, client *cli.Client, id string, names [
 	}
 	findings = append(findings, fmt.Sprintf("The actions of the case would apply to the new names: %s.", strings.Join(acts, ", ")))
 	open := &fsmpb.CaseOpen{Id: id, Names: fresh[:min(len(fresh), caseBatch)]}
-	result, _, err := client.TryOne(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseOpen{CaseOpen: open}})
+	result, err := client.TryOne(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseOpen{CaseOpen: open}})
 	if result.GetProposal() != 0 {
 		findings = append(findings, "A second person would have to approve it.")
 	}

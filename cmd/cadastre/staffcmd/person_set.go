@@ -1,6 +1,7 @@
 package staffcmd
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
@@ -116,8 +117,7 @@ func (p *personFlags) request(flags *pflag.FlagSet) (*clusterpb.ExecuteRequest, 
 func showPersonSet(a *cli.App, sent *fsmpb.PersonSet, response *clusterpb.ExecuteResponse) error {
 	person := response.GetPerson()
 	if person == nil {
-		a.Printf("The node runs an earlier release, which keeps nothing that is left out. Check: cadastre person list\n")
-		person = &clusterpb.Person{Roles: sent.GetRoles(), Tlds: sent.GetTlds()}
+		return errors.New("the node does not say which settings the person has now; see: cadastre person list")
 	}
 	var roles []string
 	for _, role := range person.GetRoles() {

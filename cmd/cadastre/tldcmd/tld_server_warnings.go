@@ -4,9 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/core"
@@ -21,7 +18,7 @@ func serverWarnings(ctx context.Context, client *cli.Client, tld *registry.TLD) 
 		request.Servers = append(request.Servers, string(server))
 	}
 	answer, err := client.ServerWarnings(ctx, request)
-	if err != nil && status.Code(err) != codes.Unimplemented { // which a node of an earlier release answers
+	if err != nil {
 		return []string{fmt.Sprintf("the names above the zone's name servers could not be looked up: %v", cli.UserError(err))}
 	}
 	return answer.GetWarnings()

@@ -124,9 +124,6 @@ func NewZoneStatusDocument(z *clusterpb.ZoneStatus) ZoneStatusDocument {
 		HeldSince: cli.FormatTime(z.GetHeldAtMs()), Limit: z.GetLimit(), ReleasedUntil: cli.FormatTime(z.GetReleasedUntilMs()), DSGoneSince: cli.FormatTime(z.GetDsGoneAtMs()),
 		KeyProblems: z.GetKeyTroubles(), LeftOut: z.GetLeftOut(), Waiting: z.GetWaiting(), LiveSince: cli.FormatTime(z.GetLiveSinceMs()),
 	}
-	if z.GetHasWaiting() { // an older node does not count them
-		d.Waiting = max(d.Waiting, 1)
-	}
 	if z.GetCounted() {
 		count := z.GetDelegations()
 		d.Delegations = &count

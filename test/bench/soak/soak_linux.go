@@ -33,7 +33,7 @@ func Run(ctx context.Context, args []string) (err error) {
 	pace := flags.Duration("pace", -1, "the pause between two commands of a session; negative: 15ms, and none with -kills")
 	layout := flags.String("layout", "local", "where the nodes are: local, region or planet")
 	loss := flags.Float64("loss", 0, "the fraction of packets that are lost in a region or on the planet, such as 0.01")
-	from := flags.String("from", "", "an earlier program: the cluster begins with it, and is upgraded node by node during the faults")
+	from := flags.String("from", "", "the program of the previous release: the cluster begins with it, and is upgraded node by node during the faults")
 	if err := load.ParseFlags(flags, args); err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-# Ann upgrades three nodes that an earlier release has set up, and then changes their settings by the file.
+# Ann upgrades three nodes that an older release has set up, and then changes their settings by the file.
 . ./machines.sh
 mkdir $lab/sources
 git -C "$repository" archive "$OLD_COMMIT" | tar -x -C $lab/sources
@@ -17,15 +17,13 @@ on 1 "$(guide operators/upgrade 'Before you begin')"
 on 2 'sudo sh -c "rm -rf /var/lib/cadastre/backups/*.backup"'
 on 2 "$(guide operators/upgrade 'Before you begin') --follow 3s"
 shows 'a copy of node n2'
+shows 'Stop all nodes'
 
-desk 'cadastre cluster members'
-leader=$(sed -n 's/.*leader: n\([123]\).*/\1/p' $lab/output)
-for n in $(seq 3 | grep -v "$leader") "$leader"; do
-	on "$n" "$(guide operators/upgrade 'Replace the program')"
-	eventually is_whole
-	serves "192.0.2.$n"
-done
-desk "$(guide operators/upgrade 'Replace the program' | grep apt)"
+for n in 1 2 3; do on $n "$(guide operators/upgrade 'all nodes at once' 1)"; done
+for n in 1 2 3; do on $n "$(guide operators/upgrade 'all nodes at once' 2)"; done
+desk "$(guide operators/upgrade 'all nodes at once' 2 | grep apt)"
+eventually is_whole
+for n in 1 2 3; do serves "192.0.2.$n"; done
 desk "$(guide operators/upgrade 'Raise the feature level' 1)"
 shows 'feature level 8'
 shows 'no problems'
