@@ -74,6 +74,9 @@ func (s *Service) checkCommand(ctx context.Context, command *fsmpb.Command) erro
 	if person := cluster.CallerRoles(ctx); person.IsOutsider() && command.GetAllocationTokenCreate() == nil {
 		return cluster.Refuse(registry.CodeAuthorization, "role", person.Name, "the role auction allows no command but a token for the winner of an auction")
 	}
+	if err := s.requireNoOpening(ctx, command); err != nil {
+		return err
+	}
 	if err := s.checkRecipients(command.GetTldPut()); err != nil {
 		return err
 	}

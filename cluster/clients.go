@@ -89,7 +89,7 @@ func dependentsOfAuthority(tx *store.ReadTx) (all []*clusterpb.AuthorityDependen
 		}
 	}
 	for _, person := range tx.People() {
-		if person.Registrar == "" && person.Name != registry.Others {
+		if person.Registrar == "" && person.Name != registry.Others && len(person.Roles) > 0 {
 			all = append(all, &clusterpb.AuthorityDependent{
 				Kind: string(identity.KindOperator), Name: person.Name, HasIssuedCertificate: true,
 			})

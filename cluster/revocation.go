@@ -9,15 +9,20 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
 )
 
-// isRevoked looks into the local state, on each call.
+// isRevoked looks into the local state, on each call. It returns an error for a certificate that a
+// restore holds, because the state cannot tell whether that one was revoked.
 func (s *Server) isRevoked(name string, cert *x509.Certificate) (revoked bool, err error) {
 	err = s.store.View(func(tx *store.ReadTx) error {
 		revoked = isOperatorRevoked(tx, name, identity.Fingerprint(cert), identity.IssuedAt(cert))
+		if !revoked && tx.HoldsLogin(identity.IssuedAt(cert)) {
+			return core.ErrLoginHeld(name)
+		}
 		return nil
 	})
 	return revoked, err

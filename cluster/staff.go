@@ -6,6 +6,7 @@ import (
 
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -62,6 +63,8 @@ func admitStaff(person *registry.Person, name, method string) error {
 	switch verdict, needs := access.Judge(person), access.Staff; {
 	case verdict == calls.Admitted:
 		return nil
+	case verdict == calls.HasNoRoles:
+		return core.ErrNoRoles(name)
 	case verdict == calls.NotForZoneRole:
 		return Refuse(registry.CodeAuthorization, "role", name, "the role zone allows only this: cadastre events --zone TLD")
 	case verdict == calls.NotForAuctionRole:

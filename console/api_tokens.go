@@ -160,24 +160,46 @@ func revokeAPIToken(req *request) (*change, error) {
 
 func resumeAPITokens(req *request) (*change, error) {
 	return &change{
-		Head: apiTokenHead("Resume API tokens", "A restore suspends all tokens, because it may bring back some that were revoked later. Revoke those first."),
+		Head: apiTokenHead("Resume access",
+			"A restore suspends tokens, grants and the earlier logins of staff, because it may bring back some that were revoked later. Revoke those first."),
 		Back: "/api-tokens",
 		Plan: func() (*plan, error) {
 			tokens, err := req.apiTokens()
+			if err != nil {
+				return nil, err
+			}
 			p := &plan{
-				Dangerous: true, Done: "The tokens work again.", Lines: []string{commandLine("api", "token", "resume")},
+				Dangerous: true, Done: "All that was suspended works again.", Lines: []string{commandLine("api", "token", "resume")},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ApiTokensResume{ApiTokensResume: &fsmpb.APITokensResume{}}}},
 			}
 			for _, t := range tokens {
 				if t.GetSuspended() {
-					p.Button = "Resume the tokens"
 					p.Rows = append(p.Rows, difference{Subject: "Token " + t.GetId() + " of " + t.GetName(), Before: "suspended", After: "active"})
 				}
 			}
-			if p.Button == "" {
-				p.Notes = []string{"No token is suspended."}
+			err = req.view(func(tx *store.ReadTx) error {
+				p.Rows = append(p.Rows, heldAccessRows(tx)...)
+				return nil
+			})
+			if len(p.Rows) == 0 {
+				p.Notes = []string{"Nothing is suspended."}
+			} else {
+				p.Button = "Resume access"
 			}
 			return p, err
 		},
 	}, nil
+}
+
+// heldAccessRows lists the logins of staff and the grants that a restore holds.
+func heldAccessRows(tx *store.ReadTx) (rows []difference) {
+	if _, isHeld := tx.LoginHold(); isHeld {
+		rows = append(rows, difference{Subject: "Earlier logins of staff", Before: "suspended", After: "active"})
+	}
+	for _, g := range tx.DisclosureGrants() {
+		if g.IsSuspended && g.InForce(tx.Now()) {
+			rows = append(rows, difference{Subject: "Grant " + g.ID + " of " + g.Requester, Before: "suspended", After: "active"})
+		}
+	}
+	return rows
 }

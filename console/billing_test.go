@@ -88,6 +88,7 @@ func TestStoryBillingOfTwoCurrenciesAndARestoreInTheConsole(t *testing.T) {
 	must(t, errors.Join(os.Rename(node.Data, dir+"/lost"), os.Mkdir(node.Data, 0o700), os.Rename(dir+"/lost/keys", node.Data+"/keys")))
 	_, err = s.Run(t.Context(), "restore", "--new-cluster", "--from", dir+"/backup", "--config", node.Config)
 	must(t, errors.Join(err, s.StartNode(t.Context(), node.ID)))
+	s.as(t, "operator").get("/api-tokens/resume").has("Earlier logins of staff").submit("Resume access", "reason", "checked").has("works again")
 	finance = s.as(t, "finance")
 	finance.get("/billing/resume").submit(showChanges, "last", last, "files", archive.String()).has("registrar-a, 12.10 USD").
 		submit("Resume invoices", "reason", "restored").has("2027-03 is over")

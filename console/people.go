@@ -82,12 +82,14 @@ func peopleList(req *request) (*list, error) {
 		},
 	}
 	return l, req.view(func(tx *store.ReadTx) error {
+		withRoles := 0
 		for _, p := range tx.People() {
 			if req.seesRegistrar(p.Registrar) {
 				l.Rows = append(l.Rows, req.personRow(tx, p, tx.LoginsOf(p.Registrar, p.Name)))
+				withRoles += min(len(p.Roles), 1)
 			}
 		}
-		l.Head.Subtitle = counted(len(l.Rows), "person has", "people have") + " roles."
+		l.Head.Subtitle = counted(withRoles, "person has", "people have") + " roles."
 		tx.EachLogins(func(logins *registry.Logins) { // operators without roles of their own
 			if _, isListed := tx.Person(logins.Registrar, logins.Name); !isListed && req.isStaff() {
 				if p, found := tx.ConsolePerson(logins.Registrar, logins.Name); found {
@@ -97,7 +99,7 @@ func peopleList(req *request) (*list, error) {
 		})
 		if _, areLimited := tx.Person("", registry.Others); !areLimited && req.isStaff() {
 			l.Head.Subtitle += " Whoever else holds a staff certificate may do everything."
-			l.Head.Actions = append(l.Head.Actions, link{Text: "Limit all others", URL: "/people/set?others=1"})
+			l.Head.Actions = append(l.Head.Actions, link{Text: "Limit all others", URL: "/people/remove?others=1"})
 		}
 		return nil
 	})
@@ -119,10 +121,13 @@ func (req *request) personRow(tx *store.ReadTx, p *registry.Person, logins *regi
 	if logins.Invitation.IsOpen(time.Now()) {
 		ways = append(ways, "open invitation")
 	}
+	if len(p.Roles) == 0 {
+		ways = nil
+	}
 	return row{Cells: []cell{
 		{Text: personName(p), URL: personURL("/people/show", p)},
 		{Text: cmp.Or(string(p.Registrar), "the registry"), Blank: p.Registrar == ""},
-		{Text: strings.Join(personRoles(p), ", "), Value: strings.Join(personRoles(p), " ")},
+		{Text: cmp.Or(strings.Join(personRoles(p), ", "), "none"), Value: strings.Join(personRoles(p), " "), Blank: len(p.Roles) == 0},
 		{Text: cmp.Or(strings.Join(personTLDs(p), " "), "all"), Blank: len(p.TLDs) == 0},
 		{Text: strings.Join(ways, ", ")},
 	}}
@@ -335,7 +340,7 @@ func personPlan(old, next *registry.Person) *plan {
 	}
 	notes := []string{personName(next) + " works for " + cmp.Or(string(next.Registrar), "the registry") + "."}
 	if next.Name == registry.Others {
-		notes = []string{"This holds for every staff user without roles of their own, and so perhaps for you."}
+		notes = []string{"This holds for every staff user who is not listed, and so perhaps for you."}
 	} else if len(old.CertificateSHA256) > 0 || old.OpenID.Subject != "" {
 		notes = append(notes, "Replacing a certificate or an OpenID identity ends the person's sessions and removes the passkeys.")
 	}
@@ -363,24 +368,9 @@ func removePerson(req *request) (*change, error) {
 		Lines: personLine("remove", p, nil), Dangerous: true, Done: "Removed " + personName(p) + ".",
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PersonRemove{PersonRemove: &fsmpb.PersonRemove{Name: p.Name, Registrar: string(p.Registrar)}}}},
 	}
-	if p.Registrar == "" {
-		err = req.view(func(tx *store.ReadTx) error { warnOfRolesLeft(tx, p, removal); return nil })
-	}
-	return &change{Head: head{Title: removal.Button, Crumbs: peopleCrumbs()}, Back: "/people", Plan: func() (*plan, error) { return removal, nil }}, err
-}
-
-// warnOfRolesLeft adds a warning to the plan about what a staff user can still do after their
-// removal. With a staff certificate they can still log in, and then get the roles that apply to all
-// unlisted staff.
-func warnOfRolesLeft(tx *store.ReadTx, p *registry.Person, removal *plan) {
-	roles := "all roles"
-	if others, found := tx.Person("", registry.Others); found && p.Name != registry.Others {
-		roles = "the roles of all other staff: " + cmp.Or(strings.Join(personRoles(others), ", "), "none")
-	}
 	if p.Name == registry.Others {
-		removal.Warnings = []string{"Everybody with a staff certificate who is not listed then has all roles."}
-		return
+		removal.Button, removal.Done = "Take the roles of all other staff away", "Staff who are not listed have no roles any more."
+		removal.Notes = []string{"Staff who are not listed can then do nothing, not even read. That may be you too."}
 	}
-	removal.Warnings = []string{"With a staff certificate, " + p.Name + " can still log in, and then has " + roles +
-		". To prevent that, choose “Shut out” instead."}
+	return &change{Head: head{Title: removal.Button, Crumbs: peopleCrumbs()}, Back: "/people", Plan: func() (*plan, error) { return removal, nil }}, nil
 }

@@ -38,6 +38,14 @@ func (w *viewer) is(registrar registry.RegistrarID, name string) bool {
 	return w.Registrar == registrar && w.Name == name
 }
 
+func (req *request) isListed(p *registry.Person) (found bool) {
+	_ = req.view(func(tx *store.ReadTx) error { // the page's other reads report a fault
+		_, found = tx.Person(p.Registrar, p.Name)
+		return nil
+	})
+	return found
+}
+
 func (req *request) loginsOf(p *registry.Person) (logins *registry.Logins, err error) {
 	err = req.view(func(tx *store.ReadTx) error {
 		logins = tx.LoginsOf(p.Registrar, p.Name)
@@ -73,7 +81,10 @@ func (req *request) showPerson(p *registry.Person) error {
 	h := head{Title: personName(p), Crumbs: req.allowed(peopleCrumbs()), Actions: []link{{Text: "Change roles", URL: personURL("/people/set", p)}}}
 	h.Subtitle = "Works for " + cmp.Or(string(p.Registrar), "the registry") + " as " + strings.Join(personRoles(p), ", ") + "."
 	if len(p.Roles) == 0 {
-		h.Subtitle = "A staff certificate of this name has the roles of all other staff, or all roles if those are not limited."
+		h.Subtitle = "Has no roles."
+		if !req.isListed(p) {
+			h.Subtitle = "A staff certificate of this name has the roles of all other staff, or all roles if those are not limited."
+		}
 	} else if !page.IsOwn {
 		h.Actions = append(h.Actions, link{Text: "Remove this person", URL: personURL("/people/remove", p)})
 	}

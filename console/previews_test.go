@@ -16,7 +16,7 @@ func TestPreviewKnowsOfACasesHold(t *testing.T) {
 }
 
 // TestStoryAccountSeesWhatIsComing: a name that another registrar takes before it expires is no coming
-// renewal, and removing the last network is warned of.
+// renewal, and removing the last network must be asked for.
 func TestStoryAccountSeesWhatIsComing(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1)
@@ -30,5 +30,7 @@ func TestStoryAccountSeesWhatIsComing(t *testing.T) {
 	s.as(t, "manager-a").get(renewals).lacks("leaving.example")
 
 	s.run(t, "registrar", "set", "registrar-a", "--source", "127.0.0.0/8")
-	s.as(t, "manager-a").get("/registrars/registrar-a/access/networks?networks=&preview=1").has("log in from any address")
+	const networks = "/registrars/registrar-a/access/networks?preview=1&networks="
+	s.as(t, "manager-a").get(networks).has("Give a network").lacks("Change the networks")
+	s.as(t, "manager-a").get(networks + "anywhere").has("--anywhere").submit("Change the networks").has("The networks are changed")
 }

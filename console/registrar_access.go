@@ -155,11 +155,17 @@ func registrarNetworks(req *request, r *registry.Registrar) (*change, error) {
 	return &change{
 		Head: accountHead(r, "Change networks", "Programs may log in from these only. Sessions from elsewhere end at their next command."),
 		Fields: []field{{
-			Name: "networks", Label: "Networks", Hint: "Such as 192.0.2.0/24 2001:db8::/48. None: from anywhere.", Value: strings.Join(have, " "), Mono: true,
+			Name: "networks", Label: "Networks", Hint: "Such as 192.0.2.0/24 2001:db8::/48. To admit every address, write: anywhere", Value: strings.Join(have, " "), Mono: true,
 		}},
 		Back: accountPath(r, "access"), Subject: r.ROID,
 		Plan: func() (*plan, error) {
 			want := splitWords(req.value("networks"))
+			isAnywhere := len(want) == 1 && strings.EqualFold(want[0], "anywhere")
+			if isAnywhere {
+				want = nil
+			} else if len(want) == 0 && len(have) > 0 {
+				return nil, invalid("networks", "Give a network, or write “anywhere” to admit every address")
+			}
 			for i, text := range want {
 				network, err := core.ParseSource(text)
 				if err != nil {
@@ -169,15 +175,15 @@ func registrarNetworks(req *request, r *registry.Registrar) (*change, error) {
 			}
 			update := &fsmpb.RegistrarUpdate{AddSources: orders.Missing(have, want), RemoveSources: orders.Missing(want, have)}
 			flags := append(flagEach("--source", update.AddSources), flagEach("--remove-source", update.RemoveSources)...)
+			if isAnywhere && len(have) > 0 {
+				update, flags = &fsmpb.RegistrarUpdate{FromAnywhere: true}, []string{"--anywhere"}
+			}
 			var rows []difference
 			if len(flags) > 0 {
 				rows = []difference{{Subject: "Logins from", Before: cmp.Or(strings.Join(have, ", "), "Anywhere"), After: cmp.Or(strings.Join(want, ", "), "Anywhere")}}
 			}
 			p := registrarPlan(r, update, "Change the networks", "The networks are changed.", rows, flags...)
 			p.Dangerous = true
-			if len(have) > 0 && len(want) == 0 {
-				p.Warnings = append(p.Warnings, "No network is left, so programs can then log in from any address.")
-			}
 			return p, nil
 		},
 	}, nil

@@ -116,7 +116,7 @@ func shutOutStaff(req *request) (*change, error) {
 }
 
 // shutOut revokes a staff user's certificates and then removes the person. It revokes first because
-// the certificate of a person who is only removed gets the roles that apply to all unlisted staff.
+// that can be urgent, while the removal may have to wait for a second person.
 func (req *request) shutOut(p *registry.Person) (*outcome, error) {
 	_, err := req.admin.RevokeOperator(req.ctx, &clusterpb.RevokeOperatorRequest{Name: p.Name, Reason: req.reason()})
 	if number, waits := proposalFromError(err); waits {

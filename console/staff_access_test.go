@@ -114,5 +114,5 @@ func TestStoryClerkFromInvitationToLeaving(t *testing.T) {
 	}
 	b.isShutOut()
 	petra.get("/me").has("Log in").lacks("Works for the registry")
-	admin.get("/people").lacks("petra")
+	admin.get("/people/show?person=petra").has("Has no roles")
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"cadastre/query/holds"
+	"cadastre/registry"
 	"cadastre/store"
 )
 
@@ -17,11 +18,17 @@ func (t *takeover) registryTime() (at time.Time, err error) {
 	return at, err
 }
 
-// reportPeriods adds to the report until when periods are held after the restore, and which names
-// that protects.
-func (t *takeover) reportPeriods(report *RecoveryReport) error {
+// reportHolds adds to the report until when periods are held after the restore, which names that
+// protects, and who can end a hold on logins.
+func (t *takeover) reportHolds(report *RecoveryReport) error {
 	return t.store.View(func(tx *store.ReadTx) error {
 		report.Periods = holds.ReadPeriods(tx, "")
+		_, report.HoldsLogins = tx.LoginHold()
+		for _, p := range tx.People() {
+			if p.Registrar == "" && p.Name != registry.Others && p.Has(registry.KeeperRole) && len(p.TLDs) == 0 {
+				report.Administrators = append(report.Administrators, p.Name)
+			}
+		}
 		return nil
 	})
 }

@@ -1,12 +1,14 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"time"
 
 	"cadastre/backup/offsite"
 	"cadastre/fsm/fsmpb"
@@ -45,7 +47,8 @@ func RestoreCopy(ctx context.Context, cfg *Config, plan *offsite.Plan, log io.Wr
 	if err != nil {
 		return nil, fmt.Errorf("fetch the copy: %w", err)
 	}
-	if _, report, err = Restore(ctx, cfg, fetched, "", log, commands...); err != nil {
+	terms := restoreTerms{loginsFrom: cmp.Or(plan.LoginsFrom, time.Now()), dropsSales: plan.GoesBack, commands: commands}
+	if _, report, err = restore(ctx, cfg, fetched, "", log, terms); err != nil {
 		return nil, err
 	}
 	// The fetched list is about to be deleted, so name its source.

@@ -35,7 +35,10 @@ func (t *takeover) raiseNumbers(ctx context.Context, lostFrom time.Time) error {
 		return err
 	}
 	raise := &fsmpb.NumbersRaise{Floor: max(numberFloor(time.Now()), numberFloor(stamped))} // this machine's clock may be behind
-	raise.Periods = &fsmpb.PeriodsHold{FromMs: lostFrom.UnixMilli(), Hours: core.RestoreHoldHours}
+	raise.Periods = &fsmpb.PeriodsHold{FromMs: lostFrom.UnixMilli(), Hours: core.RestoreHoldHours, ReviewsRegistrations: t.terms.dropsSales}
+	if from := t.terms.loginsFrom; !from.IsZero() {
+		raise.LoginsFromMs = from.Truncate(time.Second).UnixMilli() // certificates are dated in whole seconds
+	}
 	if err := t.commit(ctx, &fsmpb.Command{Body: &fsmpb.Command_NumbersRaise{NumbersRaise: raise}}); err != nil {
 		return fmt.Errorf("raise the numbers of ledger rows and messages above %d: %w", raise.GetFloor(), err)
 	}

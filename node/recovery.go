@@ -38,6 +38,10 @@ type RecoveryReport struct {
 	ErasureLists     []string
 	// Periods says until when periods stand still, and which names that protects.
 	Periods *holds.HeldPeriods
+	// HoldsLogins is set if earlier logins of staff are refused. Administrators are the listed staff
+	// who can end that.
+	HoldsLogins    bool
+	Administrators []string
 }
 
 // fitFiles adjusts the state, which may be from another time than this node's files, to those

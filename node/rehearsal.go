@@ -121,6 +121,7 @@ func rehearseRestore(ctx context.Context, stateDir string, erasures erasureLists
 	t := &takeover{
 		store: scratch, propose: proposeTo(raftnode.NewRehearsal(scratch)), reason: restoreReason,
 		fittingTrust: func(trusted [][]byte) [][]byte { return trusted }, caFile: "the backup", erasures: erasures,
+		terms: restoreTerms{loginsFrom: time.Now()},
 	}
 	nodes, err := members(scratch)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"cadastre/backup"
 	"cadastre/fsm/fsmpb"
@@ -27,8 +28,22 @@ const restoreReason = "the cluster was restored from a backup"
 // starts without a state, so a half-made node can never meet what is left of the old cluster.
 //
 // erasureList may name a list of erasures, in addition to the lists beside the backup and in the
-// directory of backups. The given commands are applied after those of the restore.
-func Restore(ctx context.Context, cfg *Config, from, erasureList string, log io.Writer, commands ...*fsmpb.Command,
+// directory of backups.
+func Restore(ctx context.Context, cfg *Config, from, erasureList string, log io.Writer) (*backup.Info, *RecoveryReport, error) {
+	return restore(ctx, cfg, from, erasureList, log, restoreTerms{loginsFrom: time.Now()})
+}
+
+// restoreTerms is what a restore does beyond a recovery.
+type restoreTerms struct {
+	// loginsFrom is the time before which logins of staff are held.
+	loginsFrom time.Time
+	// dropsSales sends registrations to manual review while periods are held.
+	dropsSales bool
+	// commands are applied after those of the restore.
+	commands []*fsmpb.Command
+}
+
+func restore(ctx context.Context, cfg *Config, from, erasureList string, log io.Writer, terms restoreTerms,
 ) (info *backup.Info, report *RecoveryReport, err error) {
 	logger, err := newLogger(&cfg.Log, log)
 	if err != nil {
@@ -36,7 +51,7 @@ func Restore(ctx context.Context, cfg *Config, from, erasureList string, log io.
 	}
 	making := *cfg
 	making.DataDir = filepath.Join(cfg.DataDir, restoringDirName)
-	n := &node{cfg: &making, logger: logger, fatal: make(chan error, 1), afterTakeover: commands}
+	n := &node{cfg: &making, logger: logger, fatal: make(chan error, 1), restoreTerms: terms}
 	if err := n.loadIdentity(); err != nil {
 		return nil, nil, err
 	}

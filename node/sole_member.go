@@ -78,7 +78,7 @@ func (n *node) takeOver(ctx context.Context, reason string, keysOf *Config) (*Re
 	if err != nil {
 		return report, err
 	}
-	for _, command := range n.afterTakeover {
+	for _, command := range n.restoreTerms.commands {
 		if err := t.commit(limited, command); err != nil {
 			return report, err
 		}

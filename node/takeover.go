@@ -42,12 +42,15 @@ type takeover struct {
 	caFile       string
 	// erasures lists the erasures to repeat if the state lacks them.
 	erasures erasureLists
+	// terms is zero in a recovery.
+	terms restoreTerms
 }
 
 func (n *node) newTakeover(reason string, st *store.Store, propose proposeFunc) *takeover {
 	return &takeover{
 		store: st, propose: propose, reason: reason, fittingTrust: n.creds.FittingTrust, caFile: n.cfg.TLS.CA, erasures: n.erasures,
-		self: registry.Node{ID: n.cfg.NodeID, RaftAddress: n.cfg.advertisedRaft(), GRPCAddress: n.cfg.advertisedGRPC()},
+		self:  registry.Node{ID: n.cfg.NodeID, RaftAddress: n.cfg.advertisedRaft(), GRPCAddress: n.cfg.advertisedGRPC()},
+		terms: n.restoreTerms,
 	}
 }
 
@@ -80,7 +83,7 @@ func (t *takeover) run(ctx context.Context) (report *RecoveryReport, err error) 
 	if err := t.repeatErasures(ctx, report); err != nil {
 		return nil, err
 	}
-	return report, t.reportPeriods(report)
+	return report, t.reportHolds(report)
 }
 
 // commit applies the command. Unless the command names an actor, it is sent as the offline actor,

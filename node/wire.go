@@ -156,8 +156,8 @@ type node struct {
 	isTakingOver bool
 	// erasures are those that a restore or a recovery repeats.
 	erasures erasureLists
-	// afterTakeover are commands that end a restore.
-	afterTakeover []*fsmpb.Command
+	// restoreTerms is zero except in a restore.
+	restoreTerms restoreTerms
 	// fenced is set once the state is known to be wrong.
 	fenced atomic.Bool
 	// tickMeter tells the ticker what its ticks cost, and whether registrars wait behind them.

@@ -95,7 +95,7 @@ func (q *requester) grant(tx *store.ReadTx, opens func(*registry.DisclosureGrant
 	}
 	for _, o := range known {
 		grant, found := tx.DisclosureGrantOf(o.Key())
-		if !found || !grant.InForce(tx.Now()) {
+		if !found || !grant.InForce(tx.Now()) || grant.IsSuspended {
 			continue
 		}
 		if best == nil || opens(grant) && !opens(best) || opens(grant) == opens(best) && isWider(grant, best) {

@@ -133,6 +133,8 @@ func (s *Server) certificateAudience(tx *store.ReadTx, r *http.Request) (to disc
 		return disclose.Audience{}, ""
 	case !grant.InForce(tx.Now()):
 		return disclose.Audience{}, "Only public data are shown, because your grant has ended."
+	case grant.IsSuspended:
+		return disclose.Audience{}, "Only public data are shown, because the registry was restored from a backup and has not yet confirmed your grant."
 	default:
 		return disclose.Audience{Grant: grant}, ""
 	}

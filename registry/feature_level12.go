@@ -2,3 +2,12 @@ package registry
 
 // This file has the rules of feature level 12, which is not released. Each gets a constant: the level
 // from which it holds.
+
+// LevelRightsOnPurpose keeps a removal from adding rights. A removed member of staff has no roles
+// instead of those of unlisted staff, and a registrar's last network goes only if anywhere is asked
+// for. Unlisted staff who are limited to some TLDs no longer count as the second person of a rule.
+const LevelRightsOnPurpose uint32 = 12
+
+// LevelRestoredAccess lets a restore hold the earlier logins of staff and the disclosure grants, and
+// send registrations to manual review while it holds the periods.
+const LevelRestoredAccess uint32 = 12

@@ -91,7 +91,8 @@ type Person struct {
 	// Name is the person's name. For staff, it is the name in their certificate.
 	Name      string
 	Registrar RegistrarID
-	Roles     []PersonRole
+	// Roles is empty for a member of staff who may do nothing, not even read.
+	Roles []PersonRole
 	// TLDs lists the TLDs to which the roles are limited; empty means all.
 	TLDs []DomainName
 	// CertificateSHA256 is the fingerprint of a requester's certificate by which a registrar's

@@ -76,9 +76,12 @@ type DisclosureGrant struct {
 	RevokedFor string
 	// Disclosures counts the answers that were given under it.
 	Disclosures uint64
+	// IsSuspended is set by a restore: the grant may have been revoked after the backup was made. It
+	// opens nothing meanwhile.
+	IsSuspended bool
 }
 
-// InForce says whether the grant opens anything at the given time.
+// InForce says whether the grant has not ended at the given time.
 func (g *DisclosureGrant) InForce(now time.Time) bool {
 	return g.RevokedAt.IsZero() && now.Before(g.ExpiresAt)
 }

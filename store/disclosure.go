@@ -86,6 +86,7 @@ func grantFields(f *fields, g *registry.DisclosureGrant) {
 	text(f, 14, &g.Reason)
 	text(f, 15, &g.RevokedBy)
 	text(f, 16, &g.RevokedFor)
+	f.flag(17, &g.IsSuspended)
 }
 
 // AddDisclosure puts an answer on record under the next number, and drops the one that is too old.

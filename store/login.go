@@ -56,14 +56,14 @@ func (tx *ReadTx) ConsolePerson(registrar registry.RegistrarID, name string) (*r
 		return tx.Person(registrar, name)
 	}
 	if person, found := tx.Person("", name); found {
-		return person, name != registry.Others
+		return person, name != registry.Others && len(person.Roles) > 0
 	}
 	person := &registry.Person{Name: name, Roles: registry.StaffRoles()}
 	if others, found := tx.Person("", registry.Others); found {
 		person.Roles = others.Roles
 		person.TLDs = others.TLDs
 	}
-	return person, name != registry.Others
+	return person, name != registry.Others && len(person.Roles) > 0
 }
 
 // ChallengeKey returns the key that makes challenges for passkeys unpredictable, and lets every

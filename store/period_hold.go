@@ -23,6 +23,9 @@ type PeriodHold struct {
 	SkippedEntry uint64
 	Registrars   []registry.RegistrarID
 	Jobs         []string
+	// ReviewsRegistrations sends all registrations to manual review, because the restore has
+	// knowingly dropped sales.
+	ReviewsRegistrations bool
 }
 
 // EndsBy reports whether the hold ends by itself no later than at a time.
@@ -35,6 +38,7 @@ func periodHoldFields(f *fields, h *PeriodHold) {
 	number(f, 4, &h.SkippedEntry)
 	texts(f, 5, &h.Registrars)
 	texts(f, 6, &h.Jobs)
+	f.flag(7, &h.ReviewsRegistrations)
 }
 
 // PeriodHold returns the hold, and reports whether there is one.

@@ -10,6 +10,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"cadastre/backup"
 	"cadastre/backup/storage"
@@ -27,6 +28,11 @@ type Plan struct {
 	Newest   *Manifest `json:"newest"`
 	Keys     []Key     `json:"keys"`
 	FileKeys fileKeys  `json:"file_keys"`
+	// GoesBack is set if an earlier state was asked for, which knowingly drops later changes.
+	GoesBack bool `json:"goes_back,omitempty"`
+	// LoginsFrom is when the restore was decided. Earlier logins of staff are held. It is zero if
+	// the plan is carried out at once.
+	LoginsFrom time.Time `json:"logins_from,omitzero"`
 }
 
 // Found is a plan, with what a person should see before it is carried out.

@@ -12,7 +12,7 @@ import (
 // Access says who may make a call, or use a route of the HTTP API or the console. The zero value
 // admits nobody.
 type Access struct {
-	// Staff is the role that staff need. All staff have registry.ViewerRole.
+	// Staff is the role that staff need. Each role includes registry.ViewerRole.
 	Staff registry.PersonRole
 	// Scoped also admits staff whose roles are for some TLDs only.
 	Scoped bool
@@ -69,6 +69,7 @@ const (
 	LacksRegistrarRole
 	// The others refuse a member of staff.
 	OnlyForRegistrars
+	HasNoRoles
 	NotForZoneRole
 	NotForAuctionRole
 	LacksStaffRole
@@ -87,6 +88,8 @@ func (a Access) Judge(p *registry.Person) Verdict {
 		return Admitted
 	case a.Staff == 0:
 		return OnlyForRegistrars
+	case len(p.Roles) == 0:
+		return HasNoRoles
 	case p.ReadsZoneOnly() && !a.Zone:
 		return NotForZoneRole
 	case p.Has(registry.AuctionRole) && !a.Auction:

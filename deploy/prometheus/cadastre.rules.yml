@@ -582,7 +582,7 @@ groups:
         expr: max by (job) (cadastre_restore_held{what="tokens"}) == 1
         labels: {severity: warning}
         annotations:
-          summary: "API tokens from before a restore are refused"
+          summary: "API tokens, logins of staff or disclosure grants from before a restore are refused"
           description: "Revoked ones may be back. Revoke those again, and run `cadastre api token resume`. See docs/operators/restore.md, \"After a restore\"."
 
       - alert: CadastrePeriodsHeld

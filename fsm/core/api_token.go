@@ -25,9 +25,9 @@ func (r *Context) apiTokenCreate(c *fsmpb.APITokenCreate) (*fsmpb.Result, error)
 		return nil, err
 	}
 	// Staff without an entry may have all roles, so a mistyped name must not get a token.
-	_, hasEntry := r.tx.Person(logins.Registrar, logins.Name)
+	owner, hasEntry := r.tx.Person(logins.Registrar, logins.Name)
 	isOwn := actor.Registrar == logins.Registrar && actor.Name == logins.Name
-	if !hasEntry && !isOwn {
+	if (!hasEntry || len(owner.Roles) == 0) && !isOwn {
 		return nil, Refuse(registry.CodeObjectDoesNotExist, "person", c.GetName(), "there is nobody of this name; give the person roles first: cadastre person set")
 	}
 	now := r.tx.LeaderNow()
@@ -72,12 +72,6 @@ func (r *Context) loginsForTokens(registrar, name string) (*registry.Person, *re
 			"only an administrator (role keeper) or the registrar's manager can create and revoke another person's tokens")
 	}
 	return actor, r.tx.LoginsOf(registry.RegistrarID(registrar), name), nil
-}
-
-// apiTokensResume lets the tokens that a restore has suspended work again.
-func (r *Context) apiTokensResume(*fsmpb.APITokensResume) (*fsmpb.Result, error) {
-	r.suspendAPITokens(false)
-	return OK(), nil
 }
 
 func (r *Context) suspendAPITokens(isSuspended bool) {

@@ -29,7 +29,7 @@ func (r *Context) approvalRules(c *fsmpb.ApprovalRules) (*fsmpb.Result, error) {
 			rules.Groups = append(rules.Groups, group)
 		}
 	}
-	if err := requireSecond(r.tx.People(), rules); err != nil {
+	if err := r.requireSecond(r.tx.People(), rules); err != nil {
 		return nil, err
 	}
 	r.tx.PutApprovalRules(rules)
@@ -38,13 +38,14 @@ func (r *Context) approvalRules(c *fsmpb.ApprovalRules) (*fsmpb.Result, error) {
 
 // requireSecond refuses a combination of people and rules in which fewer than two people have the
 // role that a rule needs. It accepts the combination if the registry cannot count these people: if
-// staff have no roles, or if the entry registry.Others, for everybody else, has the role too.
-func requireSecond(people []*registry.Person, rules *registry.ApprovalRules) error {
+// staff have no roles, or if the entry registry.Others, for everybody else, has the role for all TLDs.
+func (r *Context) requireSecond(people []*registry.Person, rules *registry.ApprovalRules) error {
 	staff := slices.DeleteFunc(slices.Clone(people), func(p *registry.Person) bool { return p.Registrar != "" })
 	others := slices.IndexFunc(staff, func(p *registry.Person) bool { return p.Name == registry.Others })
 	if others < 0 {
 		return nil
 	}
+	countsOthers := len(staff[others].TLDs) == 0 || !r.Has(registry.LevelRightsOnPurpose)
 	for _, group := range rules.Groups {
 		able := 0
 		for _, p := range staff {
@@ -52,7 +53,7 @@ func requireSecond(people []*registry.Person, rules *registry.ApprovalRules) err
 				able++
 			}
 		}
-		if able < 2 && !staff[others].Has(group.Role()) {
+		if able < 2 && (!countsOthers || !staff[others].Has(group.Role())) {
 			return Refuse(registry.CodeStatusProhibits, "second_person", group.String(),
 				"fewer than two people have the role %s, which this rule requires: give the role to a second person first", group.Role())
 		}

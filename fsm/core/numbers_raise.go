@@ -2,6 +2,7 @@ package core
 
 import (
 	"fmt"
+	"time"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -15,6 +16,9 @@ func (k *Checker) numbersRaise(c *fsmpb.NumbersRaise) {
 		"numbers go on above at most %d; check this machine's clock", uint64(maxNumberFloor))
 	if c.GetPeriods() != nil {
 		k.periodsHold(c.GetPeriods())
+	}
+	if c.GetLoginsFromMs() != 0 {
+		k.TimeInRange("logins_from", c.GetLoginsFromMs())
 	}
 }
 
@@ -30,6 +34,9 @@ func (r *Context) numbersRaise(c *fsmpb.NumbersRaise) (*fsmpb.Result, error) {
 	}
 	r.tx.RecordRestore(c.GetFloor()) // this invalidates the cursors of the event feed
 	r.suspendAPITokens(true)         // the lost part of the log may have revoked some
+	if c.GetLoginsFromMs() != 0 && r.Has(registry.LevelRestoredAccess) {
+		r.holdAccess(time.UnixMilli(c.GetLoginsFromMs()))
+	}
 	r.endInvitations()
 	r.stopRestoredPlans()
 	r.onRestored()

@@ -37,6 +37,10 @@ func (r *Context) holdPeriods(c *fsmpb.PeriodsHold) {
 		hold.From = Earlier(time.UnixMilli(c.GetFromMs()).UTC(), r.now)
 		r.recordFreeze(store.Freeze{From: hold.From, IsAutomatic: true})
 	}
+	if c.GetReviewsRegistrations() && r.Has(registry.LevelRestoredAccess) {
+		hold.ReviewsRegistrations = true
+		r.tx.PutPeriodHold(hold)
+	}
 	if hold.SkippedEntry == 0 {
 		r.holdUntil(hold, Later(hold.Until, r.now.Add(time.Duration(c.GetHours())*time.Hour)))
 	}

@@ -12,8 +12,7 @@ import (
 // maxPeople is far above the staff of a registry and the people of all its registrars.
 const maxPeople = 20_000
 
-// personSet sets a person's roles. Until this command is first used, every operator may do
-// everything.
+// personSet sets a person's roles.
 func (r *Context) personSet(c *fsmpb.PersonSet) (*fsmpb.Result, error) {
 	person, err := r.personOf(c)
 	if err != nil {
@@ -131,21 +130,41 @@ func sameIdentity(people []*registry.Person, p *registry.Person) *registry.Perso
 }
 
 func (r *Context) personRemove(c *fsmpb.PersonRemove) (*fsmpb.Result, error) {
+	staysListed := c.GetRegistrar() == "" && r.staysListed(c.GetName())
 	person, found := r.tx.Person(registry.RegistrarID(c.GetRegistrar()), c.GetName())
-	if !found {
+	if isForOthers := staysListed && c.GetName() == registry.Others; !found && !isForOthers {
 		return nil, Refuse(registry.CodeObjectDoesNotExist, "name", c.GetName(), "there is nobody of this name; see: cadastre person list")
 	}
+	if staysListed {
+		person = &registry.Person{Name: c.GetName()}
+	}
 	left := slices.DeleteFunc(r.tx.People(), func(p *registry.Person) bool { return p.Registrar == person.Registrar && p.Name == person.Name })
+	if staysListed {
+		left = append(left, person)
+	}
 	if err := r.requirePeople(left, c.GetName()); err != nil {
 		return nil, err
 	}
 	r.tx.PutLogins(&registry.Logins{Registrar: person.Registrar, Name: person.Name})
-	r.tx.DeletePerson(person)
+	if staysListed {
+		r.tx.PutPerson(person)
+		r.endCodesBeyondRoles(person, nil)
+		r.endSecretsBeyondRoles()
+	} else {
+		r.tx.DeletePerson(person)
+	}
 	r.endSecretsCreatedBy(person.Registrar, person.Name)
 	if person.Registrar == "" {
 		r.tx.PutMailSettings(registry.MailSettings{Recipient: registry.StaffRecipient(person.Name)})
 	}
 	return OK(), nil
+}
+
+// staysListed reports whether a removed member of staff keeps an entry without roles, because they
+// would have some without an entry. The entry registry.Others always stays.
+func (r *Context) staysListed(name string) bool {
+	others, areLimited := r.tx.Person("", registry.Others)
+	return r.Has(registry.LevelRightsOnPurpose) && (name == registry.Others || !areLimited || len(others.Roles) > 0)
 }
 
 // requirePeople refuses a set of people who could not go on running the registry, because it lacks
@@ -155,7 +174,7 @@ func (r *Context) requirePeople(people []*registry.Person, name string) error {
 		return err
 	}
 	rules := r.tx.ApprovalRules()
-	return requireSecond(people, &rules)
+	return r.requireSecond(people, &rules)
 }
 
 // requireKeeper refuses a change after which the roles of other staff are limited, and no keeper is

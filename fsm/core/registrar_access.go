@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
 
@@ -46,6 +47,28 @@ func (k *Checker) registrarAccess(addSources, removeSources, thinTLDs []string, 
 			k.fail(registry.CodeParameterRange, "rate", "", "a rate is at most %d commands a second", maxRegistrarRate)
 		}
 	}
+}
+
+// sourcesAfter returns the networks that a registrar has after an update.
+func (r *Context) sourcesAfter(old *registry.Registrar, c *fsmpb.RegistrarUpdate) ([]netip.Prefix, error) {
+	sources := changeSources(old.Sources, c.GetAddSources(), c.GetRemoveSources())
+	switch {
+	case c.GetFromAnywhere() && len(c.GetAddSources()) > 0:
+		return nil, Refuse(registry.CodeParameterPolicy, "source", c.GetAddSources()[0], "give either networks or anywhere")
+	case c.GetFromAnywhere():
+		return nil, nil
+	case len(sources) > maxRegistrarSources:
+		return nil, Refuse(registry.CodeParameterPolicy, "source", "", "a registrar has at most %d source networks", maxRegistrarSources)
+	case RemovesLastSource(old, c) && r.Has(registry.LevelRightsOnPurpose):
+		return nil, Refuse(registry.CodeParameterPolicy, "source", c.GetRemoveSources()[0],
+			"without its last network, %s could log in from any address: add another network, ask for --anywhere, or disable the registrar", old.ID)
+	}
+	return sources, nil
+}
+
+// RemovesLastSource reports whether the networks that an update removes are the last of a registrar.
+func RemovesLastSource(old *registry.Registrar, c *fsmpb.RegistrarUpdate) bool {
+	return len(old.Sources) > 0 && len(changeSources(old.Sources, c.GetAddSources(), c.GetRemoveSources())) == 0
 }
 
 // changeSources takes networks out and puts networks in; the result is sorted.

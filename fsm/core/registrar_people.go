@@ -82,7 +82,7 @@ func maySetOwn(p *registry.Person, c *fsmpb.RegistrarUpdate) bool {
 		switch field.Name() {
 		case "id":
 		case "add_certificate_sha256", "add_own_certificates", "issued_certificates", "remove_certificate_sha256",
-			"add_sources", "remove_sources", "no_automation":
+			"add_sources", "remove_sources", "from_anywhere", "no_automation":
 			may = keepsNames(p)
 		case "low_balance_minor", "account_currency":
 			may = p.Has(registry.BillingRole) || p.Has(registry.ManagerRole)

@@ -14,7 +14,7 @@ import (
 // policyFields are those of a registrar's update that are not about its money.
 const policyFields = `name email url iana_id password_hash add_certificate_sha256 remove_certificate_sha256 add_tlds remove_tlds state
 	add_sources remove_sources add_thin_tlds remove_thin_tlds query_rate transform_rate disable change_limit no_automation public add_own_certificates
-	issued_certificates`
+	issued_certificates from_anywhere`
 
 // TestEachFieldOfAnUpdateHasItsRole fails for a new field until someone has decided whose it is.
 func TestEachFieldOfAnUpdateHasItsRole(t *testing.T) {

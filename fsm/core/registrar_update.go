@@ -65,9 +65,8 @@ func (r *Context) registrarUpdate(c *fsmpb.RegistrarUpdate) (*fsmpb.Result, erro
 		return nil, err
 	}
 	next.ThinTLDs = ChangeTLDs(old.ThinTLDs, added, c.GetRemoveThinTlds())
-	next.Sources = changeSources(old.Sources, c.GetAddSources(), c.GetRemoveSources())
-	if len(next.Sources) > maxRegistrarSources {
-		return nil, Refuse(registry.CodeParameterPolicy, "source", "", "a registrar has at most %d source networks", maxRegistrarSources)
+	if next.Sources, err = r.sourcesAfter(old, c); err != nil {
+		return nil, err
 	}
 	changePublic(&next.Public, c.GetPublic())
 	setIf(&next.QueryRate, c.QueryRate)

@@ -16,10 +16,19 @@ import (
 const defaultStaffDays = 14
 
 // needsStaff reports whether a change of the kind need must wait for manual review. The policy may
-// exempt a registrant whose identity has been verified.
+// exempt a registrant whose identity has been verified. A restore that has dropped sales exempts no
+// registration, because any name may have been sold in the lost time.
 func (r *Context) needsStaff(tld *registry.TLD, need registry.StaffNeed, registrant registry.ContactID) bool {
+	if r.isApproved {
+		return false
+	}
+	if need == registry.NeedCreate {
+		if hold, _ := r.tx.PeriodHold(); hold.ReviewsRegistrations {
+			return true
+		}
+	}
 	rules := &tld.Policy.Approval
-	if !rules.Needs(need) || r.isApproved {
+	if !rules.Needs(need) {
 		return false
 	}
 	if !rules.VerifiedPasses {

@@ -24,6 +24,9 @@ func requireRoleOf(tx *store.ReadTx, operator string, command Command, from Send
 	if !found {
 		return nil
 	}
+	if len(person.Roles) == 0 {
+		return ErrNoRoles(operator)
+	}
 	if isTokenForOther(command) { // this also applies to whoever approves the command
 		from &^= ForAnyStaff
 	}
@@ -49,6 +52,11 @@ func requireRoleOf(tx *store.ReadTx, operator string, command Command, from Send
 	tld, _ := tldOf(tx, command)
 	return Refuse(registry.CodeAuthorization, "tld", string(tld),
 		"the roles of %s are for %s only, but this command affects more than that", operator, joinTLDs(person.TLDs))
+}
+
+// ErrNoRoles refuses a member of staff who has no role at all.
+func ErrNoRoles(name string) error {
+	return Refuse(registry.CodeAuthorization, "role", name, "%s has no roles; an administrator gives some with: cadastre person set %[1]s --role ROLE", name)
 }
 
 // staysWithin reports whether everything that an operator's command affects lies in the TLDs.

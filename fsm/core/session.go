@@ -25,6 +25,9 @@ func (r *Context) sessionOpen(c *fsmpb.SessionOpen) (*fsmpb.Result, error) {
 		return nil, Refuse(registry.CodeAuthorization, "name", c.GetName(), "there is no such person, or the registrar is disabled")
 	}
 	logins := r.tx.LoginsOf(person.Registrar, person.Name)
+	if r.isLoginHeld(c, logins) {
+		return nil, ErrLoginHeld(person.Name)
+	}
 	now := r.tx.LeaderNow()
 	if !r.takeProof(c, person, logins) {
 		return nil, Refuse(registry.CodeAuthentication, "name", c.GetName(), "this login link or credential has been used, has expired or was revoked")

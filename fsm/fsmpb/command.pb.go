@@ -7507,7 +7507,7 @@ func (x *APITokenRevoke) GetId() string {
 	return ""
 }
 
-// APITokensResume lets the tokens that a restore has suspended work again.
+// APITokensResume lets the tokens, grants and logins that a restore has suspended work again.
 type APITokensResume struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -9155,8 +9155,10 @@ type RegistrarUpdate struct {
 	AddOwnCertificates []*PinnedCertificate `protobuf:"bytes,952,rep,name=add_own_certificates,json=addOwnCertificates,proto3" json:"add_own_certificates,omitempty"`
 	// When those of add_certificate_sha256 end. It pins nothing.
 	IssuedCertificates []*PinnedCertificate `protobuf:"bytes,1840,rep,name=issued_certificates,json=issuedCertificates,proto3" json:"issued_certificates,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// Removes all sources, so that the registrar may log in from any address.
+	FromAnywhere  bool `protobuf:"varint,1841,opt,name=from_anywhere,json=fromAnywhere,proto3" json:"from_anywhere,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RegistrarUpdate) Reset() {
@@ -9418,6 +9420,13 @@ func (x *RegistrarUpdate) GetIssuedCertificates() []*PinnedCertificate {
 		return x.IssuedCertificates
 	}
 	return nil
+}
+
+func (x *RegistrarUpdate) GetFromAnywhere() bool {
+	if x != nil {
+		return x.FromAnywhere
+	}
+	return false
 }
 
 // RegistrarPassword sets the password of the registrar that sends it.
@@ -15457,9 +15466,11 @@ func (x *ZoneKeysAdopt) GetMissing() []string {
 // NumbersRaise has the numbers that others see go on above all that a lost part of the log may have given out.
 // It also begins all that a restore holds back.
 type NumbersRaise struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Floor         uint64                 `protobuf:"varint,1,opt,name=floor,proto3" json:"floor,omitempty"`
-	Periods       *PeriodsHold           `protobuf:"bytes,2,opt,name=periods,proto3" json:"periods,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Floor   uint64                 `protobuf:"varint,1,opt,name=floor,proto3" json:"floor,omitempty"`
+	Periods *PeriodsHold           `protobuf:"bytes,2,opt,name=periods,proto3" json:"periods,omitempty"`
+	// If set, the disclosure grants are held, and so are the logins of staff from before this time of the wall clock.
+	LoginsFromMs  int64 `protobuf:"varint,3,opt,name=logins_from_ms,json=loginsFromMs,proto3" json:"logins_from_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -15508,15 +15519,24 @@ func (x *NumbersRaise) GetPeriods() *PeriodsHold {
 	return nil
 }
 
+func (x *NumbersRaise) GetLoginsFromMs() int64 {
+	if x != nil {
+		return x.LoginsFromMs
+	}
+	return 0
+}
+
 // PeriodsHold stops all periods after a restore or a recovery, while registrars repeat their lost changes.
 type PeriodsHold struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Registry time in the restored state.
 	FromMs int64 `protobuf:"varint,1,opt,name=from_ms,json=fromMs,proto3" json:"from_ms,omitempty"`
 	// How long from now the hold lasts.
-	Hours         uint32 `protobuf:"varint,2,opt,name=hours,proto3" json:"hours,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Hours uint32 `protobuf:"varint,2,opt,name=hours,proto3" json:"hours,omitempty"`
+	// Registrations wait for manual review meanwhile.
+	ReviewsRegistrations bool `protobuf:"varint,3,opt,name=reviews_registrations,json=reviewsRegistrations,proto3" json:"reviews_registrations,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *PeriodsHold) Reset() {
@@ -15561,6 +15581,13 @@ func (x *PeriodsHold) GetHours() uint32 {
 		return x.Hours
 	}
 	return 0
+}
+
+func (x *PeriodsHold) GetReviewsRegistrations() bool {
+	if x != nil {
+		return x.ReviewsRegistrations
+	}
+	return false
 }
 
 // PeriodsResume ends that hold.
@@ -26627,7 +26654,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\f_abuse_emailB\x0e\n" +
 	"\f_abuse_phoneB\x10\n" +
 	"\x0e_rdap_base_urlB\x0f\n" +
-	"\r_whois_server\"\xde\f\n" +
+	"\r_whois_server\"\x84\r\n" +
 	"\x0fRegistrarUpdate\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x17\n" +
 	"\x04name\x18\x02 \x01(\tH\x00R\x04name\x88\x01\x01\x12\x19\n" +
@@ -26666,7 +26693,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x06public\x18\xaa\x01 \x01(\v2 .cadastre.fsm.v1.RegistrarPublicR\x06public\x12\x1a\n" +
 	"\x05house\x18\xb6\a \x01(\bH\rR\x05house\x88\x01\x01\x12U\n" +
 	"\x14add_own_certificates\x18\xb8\a \x03(\v2\".cadastre.fsm.v1.PinnedCertificateR\x12addOwnCertificates\x12T\n" +
-	"\x13issued_certificates\x18\xb0\x0e \x03(\v2\".cadastre.fsm.v1.PinnedCertificateR\x12issuedCertificatesB\a\n" +
+	"\x13issued_certificates\x18\xb0\x0e \x03(\v2\".cadastre.fsm.v1.PinnedCertificateR\x12issuedCertificates\x12$\n" +
+	"\rfrom_anywhere\x18\xb1\x0e \x01(\bR\ffromAnywhereB\a\n" +
 	"\x05_nameB\b\n" +
 	"\x06_emailB\x06\n" +
 	"\x04_urlB\n" +
@@ -27250,13 +27278,15 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\rZoneKeysAdopt\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x120\n" +
 	"\x04keys\x18\x02 \x03(\v2\x1c.cadastre.fsm.v1.ImportedKeyR\x04keys\x12\x18\n" +
-	"\amissing\x18\x03 \x03(\tR\amissing\"\\\n" +
+	"\amissing\x18\x03 \x03(\tR\amissing\"\x82\x01\n" +
 	"\fNumbersRaise\x12\x14\n" +
 	"\x05floor\x18\x01 \x01(\x04R\x05floor\x126\n" +
-	"\aperiods\x18\x02 \x01(\v2\x1c.cadastre.fsm.v1.PeriodsHoldR\aperiods\"<\n" +
+	"\aperiods\x18\x02 \x01(\v2\x1c.cadastre.fsm.v1.PeriodsHoldR\aperiods\x12$\n" +
+	"\x0elogins_from_ms\x18\x03 \x01(\x03R\floginsFromMs\"q\n" +
 	"\vPeriodsHold\x12\x17\n" +
 	"\afrom_ms\x18\x01 \x01(\x03R\x06fromMs\x12\x14\n" +
-	"\x05hours\x18\x02 \x01(\rR\x05hours\"H\n" +
+	"\x05hours\x18\x02 \x01(\rR\x05hours\x123\n" +
+	"\x15reviews_registrations\x18\x03 \x01(\bR\x14reviewsRegistrations\"H\n" +
 	"\rPeriodsResume\x12\x19\n" +
 	"\bin_hours\x18\x01 \x01(\rR\ainHours\x12\x1c\n" +
 	"\tregistrar\x18\x02 \x01(\tR\tregistrar\"n\n" +

@@ -120,7 +120,7 @@ func disclosureRecord(ctx *core.Context, c *fsmpb.DisclosureRecord) (*fsmpb.Resu
 		return core.OK(), nil
 	}
 	old, found := ctx.Tx().DisclosureGrant(c.GetGrantId())
-	if !found || !old.InForce(ctx.Now()) {
+	if !found || !old.InForce(ctx.Now()) || old.IsSuspended {
 		return nil, core.Refuse(registry.CodeAuthorization, "grant", c.GetGrantId(), "there is no such grant in force")
 	}
 	next := *old

@@ -15,6 +15,10 @@ func (g *dice) restoreBackup() proto.Message {
 	if g.level >= registry.LevelRestoreHolds {
 		raise.Periods = &fsmpb.PeriodsHold{FromMs: g.now.UnixMilli(), Hours: pick[uint32](g, 1, 72, 720)}
 	}
+	if g.level >= registry.LevelRestoredAccess && g.oneIn(2) {
+		raise.LoginsFromMs = g.now.UnixMilli()
+		raise.Periods.ReviewsRegistrations = g.oneIn(2)
+	}
 	return raise
 }
 

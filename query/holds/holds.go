@@ -39,9 +39,9 @@ var table = []struct {
 	isHeld func(*store.ReadTx) bool
 }{
 	{Hold{
-		Name: Tokens, Effect: "API tokens from before the restore are refused",
+		Name: Tokens, Effect: "earlier API tokens are refused, and after a restore also earlier logins of staff and disclosure grants",
 		Advice: "revoke again those that were revoked in the lost time", Command: "cadastre api token resume",
-	}, hasSuspendedTokens},
+	}, holdsAccess},
 	{Hold{
 		Name: Outbox, Effect: "no webhooks, mail, reports, escrow deposits or backups are sent",
 		Advice: "make sure that this registry is not a drill", Command: "cadastre outbox resume",
@@ -64,7 +64,8 @@ var table = []struct {
 	}},
 }
 
-func hasSuspendedTokens(tx *store.ReadTx) (found bool) {
+func holdsAccess(tx *store.ReadTx) (found bool) {
+	_, found = tx.LoginHold()
 	tx.EachLogins(func(l *registry.Logins) {
 		found = found || slices.ContainsFunc(l.APITokens, func(t registry.APIToken) bool { return t.IsSuspended })
 	})
@@ -108,6 +109,8 @@ type HeldPeriods struct {
 	Names []HeldName `json:"names" doc:"The names that time would have acted on by then, the earliest first."`
 	Total int        `json:"total" doc:"The number of such names, which is more than are listed if the list is cut."`
 
+	ReviewsRegistrations bool `json:"reviews_registrations,omitempty" doc:"Whether registrations wait for manual review meanwhile, because the restore has dropped sales."`
+
 	SkippedEntry      uint64   `json:"skipped_entry,omitempty" doc:"The entry of the log that was skipped, if that is the reason."`
 	StoppedRegistrars []string `json:"stopped_registrars,omitempty" doc:"The registrars whose commands were in it. A registrar sees only itself."`
 	StoppedJobs       []string `json:"stopped_jobs,omitempty" doc:"The background jobs that have failed since."`
@@ -126,6 +129,9 @@ func (p *HeldPeriods) Summary() string {
 	}
 	if len(p.Names) < p.Total {
 		text += fmt.Sprintf(", of which %d are listed", len(p.Names))
+	}
+	if p.ReviewsRegistrations {
+		text += ". Registrations wait for manual review meanwhile, because their names may have been sold in the lost time"
 	}
 	return text + "."
 }

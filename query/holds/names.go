@@ -32,6 +32,7 @@ func ReadPeriods(tx *store.ReadTx, registrar registry.RegistrarID) *HeldPeriods 
 		return out
 	}
 	out.Held, out.From, out.SkippedEntry, out.StoppedJobs = true, timeText(hold.From), hold.SkippedEntry, hold.Jobs
+	out.ReviewsRegistrations = hold.ReviewsRegistrations
 	for _, id := range hold.Registrars {
 		if registrar == "" || id == registrar {
 			out.StoppedRegistrars = append(out.StoppedRegistrars, string(id))

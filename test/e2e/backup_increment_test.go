@@ -61,7 +61,7 @@ func TestStoryIncrementalBackup(t *testing.T) {
 	}
 	o.loseData("n1")
 	must(os.WriteFile(n.Config, plain, 0o600))
-	o.must("restore", "--new-cluster", "--from", elsewhere+"/", "--config", n.Config)
+	o.restore("--from", elsewhere+"/", "--config", n.Config)
 	o.start("n1")
 	o.waitVoters("n1", 1)
 	requireLines(t, "history", o.operate("n1", "history", "registrar-b"), "written between the backups")

@@ -123,6 +123,14 @@ func (o *offlineCluster) must(args ...string) string {
 	return r.Stdout
 }
 
+// restore runs a restore, and replaces the operator's login, which that holds.
+func (o *offlineCluster) restore(args ...string) string {
+	o.t.Helper()
+	said := o.must(append([]string{"restore", "--new-cluster"}, args...)...)
+	o.must("ca", "operator", "operator", "--dir", filepath.Join(o.c.Dir, "ca"), "--out", filepath.Dir(o.info.Operator.Cert))
+	return said
+}
+
 // operate runs an operator's command against the node.
 func (o *offlineCluster) operate(id string, args ...string) string {
 	o.t.Helper()
@@ -291,7 +299,7 @@ func TestStoryBackupUnderLoadAndRestore(t *testing.T) {
 
 	o.loseData("n1", "n2", "n3")
 	lostAt := time.Now()
-	restored := o.must("restore", "--new-cluster", "--from", file, "--config", o.node("n1").Config)
+	restored := o.restore("--from", file, "--config", o.node("n1").Config)
 	requireLines(t, "restore", restored, "No longer members: n2, n3", info.StateAt.Format(time.DateTime))
 	requireLines(t, "verify", o.must("node", "verify", "--config", o.node("n1").Config), "The data is sound", "voters n1")
 	o.start("n1")
@@ -397,7 +405,7 @@ func restoreElsewhere(t *testing.T, o *offlineCluster, file string) {
 			t.Fatal(err)
 		}
 	}
-	requireLines(t, "restore elsewhere", o.must("restore", "--new-cluster", "--from", file, "--config", config), "No longer members: n1, n3")
+	requireLines(t, "restore elsewhere", o.restore("--from", file, "--config", config), "No longer members: n1, n3")
 	cfg, err := nodecmd.LoadConfig(config)
 	if err != nil {
 		t.Fatal(err)

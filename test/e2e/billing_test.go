@@ -84,7 +84,7 @@ func TestStoryBilling(t *testing.T) {
 	if err := errors.Join(os.Rename(data, data+".lost"), os.Mkdir(data, 0o700), os.Rename(data+".lost/keys", data+"/keys")); err != nil {
 		t.Fatal(err)
 	}
-	o.must("restore", "--new-cluster", "--from", backup, "--config", o.node("n1").Config)
+	o.restore("--from", backup, "--config", o.node("n1").Config)
 	o.start("n1")
 	o.waitVoters("n1", 1)
 	requireLines(t, "close after the restore", o.try("n1", "billing", "close", "--month", "2027-03").Stderr, "cadastre billing resume")

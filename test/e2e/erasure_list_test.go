@@ -59,5 +59,5 @@ func TestStoryErasureListOfANode(t *testing.T) {
 
 	o.loseData("n1")
 	must(os.WriteFile(n.Config, plain, 0o600))
-	requireLines(t, "restore", o.must("restore", "--new-cluster", "--from", backup, "--config", n.Config), "If there is a newer list")
+	requireLines(t, "restore", o.restore("--from", backup, "--config", n.Config), "If there is a newer list")
 }

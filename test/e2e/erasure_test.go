@@ -233,7 +233,7 @@ func TestStoryErasure(t *testing.T) {
 
 	o := killAll(t, c)
 	o.loseData("n1", "n2", "n3")
-	requireLines(t, "restore", o.must("restore", "--new-cluster", "--from", backup, "--config", o.node("n1").Config), "were repeated: 3,")
+	requireLines(t, "restore", o.restore("--from", backup, "--config", o.node("n1").Config), "were repeated: 3,")
 	o.start("n1")
 	o.waitVoters("n1", 1)
 	for _, name := range append(names, "jane", "imported") {
@@ -348,6 +348,7 @@ func TestStoryErasureAfterUpgrade(t *testing.T) {
 			if r := devtest.Run(t, program(t), "restore", "--new-cluster", "--from", keptFile(t, release, keptBackup), "--erasures", list[0], "--config", restored.config); r.Code != cli.ExitOK {
 				t.Fatalf("restore: %s", r.Stderr)
 			}
+			restored.renewLogins()
 			serveKept(t, restored)
 			await.True(t, 2*time.Minute, "the files of the release are scrubbed", func() bool {
 				found, err := filesearch.Find(restored.dir, "Jane Doe", "jd@host.invalid")

@@ -59,7 +59,7 @@ func TestStoryEventsAfterARestore(t *testing.T) {
 	o := killAll(t, c)
 	data := o.node("n1").Data
 	noError(t, errors.Join(os.Rename(data, data+".lost"), os.Mkdir(data, 0o700), os.Rename(data+".lost/keys", data+"/keys")))
-	o.must("restore", "--new-cluster", "--from", backup, "--config", o.node("n1").Config)
+	o.restore("--from", backup, "--config", o.node("n1").Config)
 	o.start("n1")
 	o.waitVoters("n1", 1)
 	r := info.Registrars[0]

@@ -212,7 +212,7 @@ func TestStoryMailAfterARestore(t *testing.T) {
 
 	data := o.node("n1").Data
 	noError(t, errors.Join(os.Rename(data, data+".lost"), os.Mkdir(data, 0o700), os.Rename(data+".lost/keys", data+"/keys")))
-	o.must("restore", "--new-cluster", "--from", backup, "--config", o.node("n1").Config)
+	o.restore("--from", backup, "--config", o.node("n1").Config)
 	second := resume("after a restore")
 	const warning = "you may have had this mail before"
 	id := regexp.MustCompile(`Message-ID: \S+`)

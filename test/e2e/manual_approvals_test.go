@@ -10,7 +10,6 @@ import (
 const twoPeople = `
 cadastre ca operator carol --dir ca --out carol
 for name in alice carol; do cadastre person set $name --role keeper --role policy --role support --role finance; done
-cadastre person set --others --role viewer
 cat > rules.toml <<'END'
 ` + everyApprovalRule + `END
 cadastre approval rules -f rules.toml

@@ -35,7 +35,7 @@ func operatePeople(t *testing.T, c *devtest.Cluster) {
 		t.Errorf("person list is to warn until others have roles; before:\n%s\nafter:\n%s", before, after)
 	}
 	defer func() { // for what others do with this cluster
-		if code, out := kim("person", "remove", "--others"); code != cli.ExitOK {
+		if code, out := kim("person", "set", "--others", "--role", "keeper,policy,support,finance"); code != cli.ExitOK {
 			t.Errorf("take it back: %s", out)
 		}
 	}()
@@ -65,5 +65,10 @@ func operatePeople(t *testing.T, c *devtest.Cluster) {
 			t.Errorf("%s: %d %s, want %q", test.command, code, out, test.refusal)
 		}
 	}
+	if code, out := kim("person", "remove", "sue"); code != cli.ExitOK {
+		t.Errorf("person remove: %s", out)
+	}
+	_, refusal := sue("registrar", "list")
+	requireLines(t, "a removed person reads", refusal, "sue has no roles")
 	requireLines(t, "person list", c.MustCLI("person", "list"), "(others)", "tess")
 }

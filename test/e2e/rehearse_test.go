@@ -221,7 +221,7 @@ func TestStoryRehearsalOnDailyBackups(t *testing.T) {
 	o := killAll(t, c)
 	n := o.node("n1")
 	o.loseData("n1")
-	o.must("restore", "--new-cluster", "--config", n.Config, "--from", kept)
+	o.restore("--config", n.Config, "--from", kept)
 	config, err := os.ReadFile(n.Config)
 	if err == nil {
 		err = os.WriteFile(n.Config, fmt.Appendf(config, "\n[backup]\nfolder = %q\nincremental = true\n", dir), 0o600)

@@ -38,14 +38,24 @@ func testRestoreHolds(t *testing.T, way string) {
 	c.MustCLI("epp", "update", "domain", "shop.example", "--auth", code)
 	c.MustCLI("epp", "-r", "registrar-b", "transfer", "request", "domain", "shop.example", "--auth", code)
 	c.MustCLI("clock", "set", "2027-03-31T12:00:00Z")
+	clerk := append([]string{"registrar", "list"}, operatorOf(t, c, "clerk", t.TempDir(), n.ID)...)
+	issued := time.Now()
 	c.MustCLI("backup", "--out", backup)
 
 	noError(t, c.Running().KillNode(t.Context(), n.ID))
+	await.True(t, time.Minute, "the next second", func() bool { return time.Now().Unix() > issued.Unix() })
 	requireLines(t, way, takeOver(t, n, way, backup),
 		"outbox resume", "billing resume", "api token resume", "periods resume", "shop.example", "until 2027-04-03T12:00:00")
 	noError(t, c.Running().StartNode(t.Context(), n.ID))
 	for _, command := range []string{"outbox resume", "billing resume", "periods resume"} {
 		shows(command, "status")
+	}
+	if said := devtest.Run(t, program(t), clerk...).Stderr; strings.Contains(said, "refuses earlier logins") != (way == "restore") {
+		t.Errorf("an earlier login is told: %q", said)
+	}
+	c.MustCLI("api", "token", "resume")
+	if r := devtest.Run(t, program(t), clerk...); r.Code != 0 {
+		t.Errorf("an earlier login after the hold: %s", r.Stderr)
 	}
 	c.MustCLI("clock", "set", "2027-04-03T00:00:00Z")
 	shows("shop.example", "periods", "status", "--registrar", "registrar-a")

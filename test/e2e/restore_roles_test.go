@@ -60,7 +60,7 @@ func TestStoryRecoverAndRestoreWithRoles(t *testing.T) {
 	if err := errors.Join(os.Rename(data, data+".lost"), os.Mkdir(data, 0o700), os.Rename(data+".lost/keys", data+"/keys")); err != nil {
 		t.Fatal(err)
 	}
-	requireLines(t, "restore", o.must("restore", "--new-cluster", "--from", backup, "--config", config), "No longer members: n2, n3")
+	requireLines(t, "restore", o.restore("--from", backup, "--config", config), "No longer members: n2, n3")
 	startAlone()
 }
 

@@ -95,7 +95,7 @@ func TestStorySecondariesFollowARestoredZone(t *testing.T) {
 		t.Fatal(err)
 	}
 	o.loseData("n1")
-	o.must("restore", "--new-cluster", "--from", backup, "--config", n.Config)
+	o.restore("--from", backup, "--config", n.Config)
 	if err := os.CopyFS(filepath.Join(n.Data, "keys"), os.DirFS(keys)); err != nil && !errors.Is(err, os.ErrExist) {
 		t.Fatal(err)
 	}

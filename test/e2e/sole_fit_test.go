@@ -97,8 +97,9 @@ func TestStoryWhatComesBackFitsTheFiles(t *testing.T) {
 	o.stop("n2")
 
 	o.loseData("n1")
-	requireLines(t, "restore", o.must("restore", "--new-cluster", "--from", backup, "--config", n1.Config),
+	requireLines(t, "restore", o.restore("--from", backup, "--config", n1.Config),
 		"The cluster now trusts the CAs", "Keys of zones that are not here: "+key+".")
+	operator = operatorOf(t, c, "olga", t.TempDir(), "n1")
 	o.start("n1")
 	c.Eventually(20*time.Second, "an operator of the present authority gets in", func() error {
 		_, err := as(n1.Admin, "cluster", "members")

@@ -420,7 +420,20 @@ func openKept(t *testing.T, binary, release, kept string, m *upgradeManifest) *k
 	if r := devtest.Run(t, binary, "restore", "--new-cluster", "--from", n.backup, "--config", n.config); r.Code != cli.ExitOK {
 		t.Fatalf("restore: %s", r.Stderr)
 	}
+	n.renewLogins()
 	return n
+}
+
+// renewLogins replaces the staff certificates, which a restore holds.
+func (n *keptNode) renewLogins() {
+	n.t.Helper()
+	ca, err := identity.LoadCA(filepath.Join(n.dir, "ca"))
+	noError(n.t, err)
+	for _, name := range []string{"op", "op2"} {
+		bundle, err := ca.Issue(identity.KindOperator, name, nil, time.Hour)
+		noError(n.t, err)
+		noError(n.t, bundle.Write(filepath.Join(n.dir, "tls")))
+	}
 }
 
 // requireSound wants a check at the level to find nothing. The exception is what the data of level 5 was

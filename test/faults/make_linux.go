@@ -57,11 +57,16 @@ func (c *Cluster) path(elements ...string) string {
 	return filepath.Join(append([]string{c.cfg.Dir}, elements...)...)
 }
 
+// issueLogin returns the command that gives the first staff user a new certificate.
+func (c *Cluster) issueLogin() []string {
+	return []string{"ca", "operator", "admin", "--dir", c.path("ca"), "--out", c.path("certs")}
+}
+
 // makeFiles makes certificates, namespaces, disks and configurations.
 func (c *Cluster) makeFiles(ctx context.Context) error {
 	steps := [][]string{
 		{"ca", "init", "--dir", c.path("ca")},
-		{"ca", "operator", "alice", "--dir", c.path("ca"), "--out", c.path("certs")},
+		c.issueLogin(),
 		{"ca", "registrar", registrarID, "--dir", c.path("ca"), "--out", c.path("registrar")},
 	}
 	c.info = &devcluster.Info{
@@ -70,7 +75,7 @@ func (c *Cluster) makeFiles(ctx context.Context) error {
 			ID: registrarID, Password: registrarPassword,
 			Files: devcluster.Files{Cert: c.path("registrar", registrarID+".crt"), Key: c.path("registrar", registrarID+".key")},
 		}},
-		Operator: devcluster.Files{Cert: c.path("certs", "alice.crt"), Key: c.path("certs", "alice.key")},
+		Operator: devcluster.Files{Cert: c.path("certs", "admin.crt"), Key: c.path("certs", "admin.key")},
 	}
 	for i := range c.cfg.Voters + c.cfg.Replicas {
 		id, role := fmt.Sprintf("n%d", i+1), "voter"
@@ -261,6 +266,9 @@ func (c *Cluster) restoreAndJoin(ctx context.Context, source ...string) error {
 	first := c.info.Nodes[0]
 	restore := append([]string{"restore", "--new-cluster", "--config", first.Config}, source...)
 	if _, err := c.RunAt(ctx, first.ID, restore...); err != nil {
+		return err
+	}
+	if _, err := c.Run(ctx, c.issueLogin()...); err != nil {
 		return err
 	}
 	if err := errors.Join(c.StartNode(first.ID), c.WaitReady(ctx, first.ID)); err != nil {

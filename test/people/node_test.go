@@ -121,6 +121,7 @@ func (n *node) restore(backup string) {
 		n.t.Fatal(r.Stdout, r.Stderr)
 	}
 	n.Run()
+	n.logIn(staff, n.Info().Operator.Cert, n.Info().Operator.Key) // the restore holds the earlier login
 	for _, client := range n.clients {
 		client.CloseIdleConnections()
 	}

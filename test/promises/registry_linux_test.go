@@ -33,7 +33,7 @@ const (
 
 	registrarA, registrarB, house = "registrar-a", "registrar-b", "house"
 	// staff has all roles, and viewer may only read.
-	staff, viewer = "alice", "victor"
+	staff, viewer = "admin", "victor"
 )
 
 // settings are the services that the cluster has beside EPP, DNS and WHOIS. The story names each visitor of the site as a proxy does.

@@ -45,6 +45,7 @@ func (s *story) loseAndRestore() {
 	s.note("restores the registry")
 	err := kept.restore()
 	s.hold(backupIsWhole, err == nil, "the backup", "%v", err)
+	s.addClient(staff, s.path("certs", staff)) // the restore holds the earlier login
 	s.awaitNodes()
 	s.facts, s.bank.importedUntil = confirmed, importedUntil
 	s.holdAsBefore(before, keys, "the restore")

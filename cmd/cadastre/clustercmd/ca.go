@@ -180,5 +180,9 @@ func printIssued(a *cli.App, bundle *identity.Bundle, paths identity.Paths, with
 	if withKey {
 		document["key"], files = paths.Key, files+" and "+paths.Key
 	}
-	return a.PrintResult(document, fmt.Sprintf("Issued %s for %s.\nSHA-256 fingerprint: %s", files, bundle.Identity, fingerprint))
+	text := fmt.Sprintf("Issued %s for %s.\nSHA-256 fingerprint: %s", files, bundle.Identity, fingerprint)
+	if bundle.Identity.Kind == identity.KindOperator {
+		text += fmt.Sprintf("\nIf %s has no roles yet, an administrator gives some with: cadastre person set %[1]s --role ROLE", bundle.Identity.Name)
+	}
+	return a.PrintResult(document, text)
 }

@@ -108,13 +108,17 @@ func (d *devCluster) clearLeftovers() error {
 	return nil
 }
 
-// issueClients makes the certificates of the operator and the registrars.
-func (d *devCluster) issueClients(ca *identity.CA) error {
+func (d *devCluster) issueOperator(ca *identity.CA) error {
 	operator, err := ca.Issue(identity.KindOperator, devOperator, nil, identity.DefaultOperatorLifetime)
 	if err != nil {
 		return err
 	}
-	if err := operator.Write(d.path(devCertsDir)); err != nil {
+	return operator.Write(d.path(devCertsDir))
+}
+
+// issueClients makes the certificates of the operator and the registrars.
+func (d *devCluster) issueClients(ca *identity.CA) error {
+	if err := d.issueOperator(ca); err != nil {
 		return err
 	}
 	for id := range d.settings.Registrars {

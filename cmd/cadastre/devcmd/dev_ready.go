@@ -14,6 +14,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/eppcmd"
 	"cadastre/epp/eppclient"
+	"cadastre/fsm/core"
 	"cadastre/internal/devcluster"
 	"cadastre/internal/pause"
 	"cadastre/node"
@@ -43,7 +44,7 @@ func (d *devCluster) poll(ctx context.Context, m devMember, what string, try fun
 // it.
 func (d *devCluster) waitAdmin(ctx context.Context, m devMember) (client *cli.Client, err error) {
 	err = d.poll(ctx, m, "the admin service", func(ctx context.Context) error {
-		candidate, err := d.operatorFlags(d.settings.address(m, devcluster.PortAdmin)).Dial(ctx)
+		candidate, err := d.dial(ctx, m)
 		if err != nil {
 			return err
 		}
@@ -57,10 +58,26 @@ func (d *devCluster) waitAdmin(ctx context.Context, m devMember) (client *cli.Cl
 	return client, err
 }
 
+// dial connects to the node's admin service. After a restore, which holds the operator's login, it
+// makes a new one from the CA for the next attempt.
+func (d *devCluster) dial(ctx context.Context, m devMember) (*cli.Client, error) {
+	client, err := d.operatorFlags(d.settings.address(m, devcluster.PortAdmin)).Dial(ctx)
+	if refusal, isRefusal := errors.AsType[*registry.Error](err); !isRefusal || refusal.Field != core.HeldLoginField {
+		return client, err
+	}
+	ca, caErr := identity.LoadCA(d.path(devCADir))
+	if caErr != nil {
+		return nil, caErr
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return nil, errors.Join(err, d.issueOperator(ca))
+}
+
 // waitAlone returns once the node answers of its own knowledge, without a leader.
 func (d *devCluster) waitAlone(ctx context.Context, m devMember) error {
 	return d.poll(ctx, m, "the admin service", func(ctx context.Context) error {
-		client, err := d.operatorFlags(d.settings.address(m, devcluster.PortAdmin)).Dial(ctx)
+		client, err := d.dial(ctx, m)
 		if err == nil {
 			client.Close()
 		}

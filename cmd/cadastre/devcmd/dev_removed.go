@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/internal/devcluster"
 	"cadastre/internal/pause"
 	"cadastre/node"
 )
@@ -47,7 +46,7 @@ func (d *devCluster) dropRemoved(ctx context.Context) error {
 // askMembers returns the ids of the cluster's nodes if the node asked knows a leader. One
 // that was removed knows none.
 func (d *devCluster) askMembers(ctx context.Context, m devMember) (ids []string, ok bool) {
-	client, err := d.operatorFlags(d.settings.address(m, devcluster.PortAdmin)).Dial(ctx)
+	client, err := d.dial(ctx, m)
 	if err != nil {
 		return nil, false
 	}

@@ -26,7 +26,9 @@ func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.Con
 	found, err := from.find(ctx, a, *file)
 	var mistakes, warnings []string
 	if err == nil {
-		mistakes, warnings = drillSettings(a, tempDir, file, found)
+		mistakes, warnings, err = drillSettings(a, tempDir, file, found)
+	}
+	if err == nil {
 		err = node.Drill(ctx, &found.Plan, tempDir)
 	}
 	if err != nil {
@@ -75,15 +77,15 @@ func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.Con
 }
 
 // drillSettings builds and prints the configuration files that a restore would give the nodes. It
-// returns their mistakes, and the warnings that it has printed. A mistake fails no drill, because
-// the operator can correct it during a restore.
-func drillSettings(a *cli.App, tempDir string, file *offsite.RecoveryFile, found *offsite.Found) (mistakes, warnings []string) {
+// returns the mistakes with which a restore goes on, and the warnings that it has printed. Its error
+// is one for which a restore would stop.
+func drillSettings(a *cli.App, tempDir string, file *offsite.RecoveryFile, found *offsite.Found) (mistakes, warnings []string, err error) {
 	recovered, err := tryRecoveredFile(tempDir, file, found, recoveryTarget{})
 	if err != nil {
-		mistakes = append(mistakes, cli.OneLine(err))
+		return nil, nil, printableError{err}
 	}
-	if recovered == nil {
-		return mistakes, nil
+	if recovered.unusedMistake != nil {
+		mistakes = append(mistakes, cli.OneLine(recovered.unusedMistake))
 	}
 	recovered.print(a)
 	recovered.printVoters(a)
@@ -92,7 +94,7 @@ func drillSettings(a *cli.App, tempDir string, file *offsite.RecoveryFile, found
 			mistakes = append(mistakes, fmt.Sprintf("a restore would leave out the edits of node %s: %s", voter.id, cli.OneLine(voter.mistake)))
 		}
 	}
-	return mistakes, recovered.warnings()
+	return mistakes, recovered.warnings(), nil
 }
 
 // recordDrill connects to the cluster of the caller's context and reports the drill's outcome with

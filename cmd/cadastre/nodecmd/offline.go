@@ -163,6 +163,12 @@ func soleText(a *cli.App, cfg *node.Config, r *node.RecoveryReport) string {
 			strings.Join(r.UnknownErased, ", "))
 	}
 	text += holdsText(a, *r.Periods)
+	if r.HoldsLogins {
+		text += "Staff now need a new login from the CA, which \"cadastre setup --recover\", \"cadastre ca renew\" and \"cadastre ca operator\" make.\n"
+	}
+	if r.HoldsLogins && len(r.Administrators) > 0 {
+		text += fmt.Sprintf("One of these administrators can then let the others in again: %s.\n", cli.Printable(strings.Join(r.Administrators, ", ")))
+	}
 	for _, number := range r.StoppedPlans {
 		text += fmt.Sprintf("Plan %d was running and is now stopped. Look at `cadastre plan show %[1]d`, and repeat its command if it is to go on.\n", number)
 	}

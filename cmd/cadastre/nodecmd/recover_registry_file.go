@@ -55,6 +55,8 @@ type recoveredFile struct {
 	copied tomlfile.Settings
 	voters []*formerVoter
 	notes  []string
+	// unusedMistake is what a trial has found wrong in the tables that a restore does not use.
+	unusedMistake error
 }
 
 // recoveryTarget says on which machines a registry is to run.
@@ -105,7 +107,11 @@ func tryRecoveredFile(tempDir string, file *offsite.RecoveryFile, found *offsite
 	if err := r.write(); err != nil {
 		return nil, err
 	}
-	return r, registryfile.Check(r.path(registryFileName))
+	if _, err := registryfile.ReadForRestore(r.path(registryFileName)); err != nil {
+		return r, err
+	}
+	r.unusedMistake = registryfile.Check(r.path(registryFileName))
+	return r, nil
 }
 
 func (r *recoveredFile) path(name string) string { return filepath.Join(r.dir, name) }

@@ -272,13 +272,18 @@ func TestTheVotersOfTheNewestCopyAreTheNodes(t *testing.T) {
 	}
 }
 
-func TestADrillWarnsOfAnOutdatedSetting(t *testing.T) {
+func TestADrillFailsForWhatStopsARestore(t *testing.T) {
 	if mistakes := drilled(t, sentBy(t, "n1", lastAppliedText, 1, "site = 'Vaduz'")); mistakes != "" {
 		t.Errorf("good settings: %s", mistakes)
 	}
-	mistakes := drilled(t, sentBy(t, "n1", lastAppliedText+"dns.outdated = 1\n", 1, ""))
-	if !strings.Contains(mistakes, "a restore would refuse") || !strings.Contains(mistakes, "dns.outdated") {
-		t.Errorf("an outdated key in the file: %s", mistakes)
+	file, found := copiesOf(sentBy(t, "n1", lastAppliedText+"dns.outdated = 1\n", 1, ""))
+	_, _, err := drillSettings(&cli.App{Stderr: io.Discard}, t.TempDir(), file, found)
+	if err == nil || !strings.Contains(err.Error(), "dns.outdated") {
+		t.Errorf("an outdated setting of the nodes: %v", err)
+	}
+	mistakes := drilled(t, sentBy(t, "n1", "tld.outdated = 1\n"+lastAppliedText, 1, ""))
+	if !strings.Contains(mistakes, "setup -f") || !strings.Contains(mistakes, "outdated") {
+		t.Errorf("an outdated key of the TLD, which a restore does not use: %s", mistakes)
 	}
 	mistakes = drilled(t, sentBy(t, "n1", lastAppliedText, 1, "dns.outdated = 1"))
 	if !strings.Contains(mistakes, "edits of node n1") || !strings.Contains(mistakes, "dns.outdated") {
@@ -290,7 +295,10 @@ func TestADrillWarnsOfAnOutdatedSetting(t *testing.T) {
 func drilled(t *testing.T, sent offsite.SenderSettings) string {
 	t.Helper()
 	file, found := copiesOf(sent)
-	mistakes, _ := drillSettings(&cli.App{Stderr: io.Discard}, t.TempDir(), file, found)
+	mistakes, _, err := drillSettings(&cli.App{Stderr: io.Discard}, t.TempDir(), file, found)
+	if err != nil {
+		t.Fatal(err)
+	}
 	return strings.Join(mistakes, "\n")
 }
 

@@ -103,7 +103,8 @@ func (o *recoverOptions) tryFile(recovered *recoveredFile, file *offsite.Recover
 		return nil
 	}
 	if recovered.isLocal {
-		return registryfile.Check(registryFileName)
+		_, err := registryfile.ReadForRestore(registryFileName)
+		return err
 	}
 	if _, err := tryRecoveredFile(os.TempDir(), file, found, o.recoveryTarget); err != nil {
 		return fmt.Errorf("%w. Without --dry-run, the command writes %s for you to correct", err, registryFileName)
@@ -150,8 +151,8 @@ func (o *recoverOptions) confirm(ctx context.Context, a *cli.App, plan *offsite.
 // writeRecovery writes the operator's login and the node files. The first node's file restores the
 // copy.
 func (w *workstation) writeRecovery(ctx context.Context, plan *offsite.Plan, hasNewAddresses bool) (err error) {
-	if w.file, err = registryfile.Read(w.app, registryFileName, registryfile.ForSetup); err != nil {
-		return fmt.Errorf("%w. Then run the same command again", err)
+	if w.file, err = registryfile.ReadForRestore(registryFileName); err != nil {
+		return fmt.Errorf("%w. Correct that, and run the same command again", err)
 	}
 	old := oldAddresses(plan)
 	moved := slices.DeleteFunc(w.file.AdminAddresses(), func(address string) bool { return slices.Contains(old, address) })
@@ -161,6 +162,7 @@ func (w *workstation) writeRecovery(ctx context.Context, plan *offsite.Plan, has
 	if _, err := w.keepRecoveryFile(w.path(setupCADir)); err != nil {
 		return err
 	}
+	plan.LoginsFrom = time.Now() // before the new login is made
 	if err := errors.Join(w.writeLogin(), w.completeContext(), w.writeFirstFiles(nil, plan)); err != nil {
 		return err
 	}

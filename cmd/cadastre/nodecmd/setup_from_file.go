@@ -249,6 +249,7 @@ func (s *setup) foundCluster(ctx context.Context) error {
 	if s.file.Restore != nil {
 		return s.restoreCluster(ctx, commands)
 	}
+	commands = append(node.FirstAdministrator(setupOperatorName), commands...)
 	return s.withLog(func(cfg *node.Config, log io.Writer) error {
 		_, err := node.Init(ctx, cfg, node.Clock{Mode: registry.ClockSystem, Start: time.Now()}, log, commands...)
 		if err == nil {

@@ -259,9 +259,9 @@ func (s *setup) makeTLD(ctx context.Context) error {
 	return err
 }
 
-// applyAndSign applies the TLD's policy. It then writes the policy in force, which includes the
-// defaults that new TLDs get, to the TLD's file. It returns once the zone is published, and signed
-// if the policy says so.
+// applyAndSign gives the first staff user all roles, and applies the TLD's policy. It then writes the
+// policy in force, which includes the defaults that new TLDs get, to the TLD's file. It returns once
+// the zone is published, and signed if the policy says so.
 func (s *setup) applyAndSign(ctx context.Context) error {
 	flags := s.operatorFlags()
 	var client *cli.Client
@@ -275,6 +275,11 @@ func (s *setup) applyAndSign(ctx context.Context) error {
 	defer client.Close()
 	var inForce tldcmd.CurrentPolicy
 	err = cli.RetryWithoutLeader(ctx, func() error { // the node answers before it is the leader
+		for _, command := range node.FirstAdministrator(setupOperatorName) {
+			if _, err := client.Commit(ctx, command); err != nil {
+				return err
+			}
+		}
 		if _, err := tldcmd.ApplyTLD(ctx, client, s.tld, "cadastre setup"); err != nil {
 			return err
 		}

@@ -172,7 +172,10 @@ func (w *workstation) writeNodeFile(n registryfile.Node, f *nodeFile) (err error
 	}
 	f.ClusterID, f.Node, f.Address, f.Hosts = w.ca.ClusterID(), n.ID, n.Addresses[0], w.file.Hosts(n)
 	f.Expires = time.Now().Add(lifetime).UTC().Truncate(time.Second)
-	f.TLD, f.IsSigned, f.Attachments = string(w.file.TLD.Name), w.file.TLD.Policy.Signing.Denial != registry.DenialNone, w.file.Attachments
+	if !f.IsRecovery {
+		f.TLD, f.IsSigned = string(w.file.TLD.Name), w.file.TLD.Policy.Signing.Denial != registry.DenialNone
+	}
+	f.Attachments = w.file.Attachments
 	f.Registry = w.file.Text
 	if err := w.addEdits(f); err != nil {
 		return err

@@ -33,7 +33,7 @@ type registrarChange struct {
 	bookedOn                              string
 	differsFrom                           uint64
 	addCurrencies                         []string
-	noAutomation, isHouse                 bool
+	noAutomation, isHouse, anywhere       bool
 	addOwnCerts                           []string
 	addSources, removeSources             []string
 	addThin, removeThin                   []string
@@ -57,9 +57,6 @@ func newRegistrarSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
 				currency, err := change.readAmounts(ctx, client, cmd.Flags().Changed, update)
 				if err != nil {
-					return err
-				}
-				if err := confirmOpenAccount(ctx, a, client, update); err != nil {
 					return err
 				}
 				update.IssuedCertificates = endsToSend(ctx, client, update.GetIssuedCertificates())
@@ -90,8 +87,9 @@ func newRegistrarSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	f.StringSliceVar(&change.removeTLDs, "remove-tld", nil, "TLD to take away (repeatable)")
 	f.StringSliceVar(&change.addThin, "add-thin-tld", nil, "TLD with data_model 'per-registrar' in which this registrar's domains have no contacts (repeatable)")
 	f.StringSliceVar(&change.removeThin, "remove-thin-tld", nil, "TLD where its domains have contacts again (repeatable)")
-	f.StringSliceVar(&change.addSources, "source", nil, "network that it may log in from, such as 192.0.2.0/24; with none left, from anywhere (repeatable)")
-	f.StringSliceVar(&change.removeSources, "remove-source", nil, "network to take away; without its last one, the registrar may log in from anywhere (repeatable)")
+	f.StringSliceVar(&change.addSources, "source", nil, "network that it may log in from, such as 192.0.2.0/24 (repeatable)")
+	f.StringSliceVar(&change.removeSources, "remove-source", nil, "network to take away, but not the last one (repeatable)")
+	f.BoolVar(&change.anywhere, "anywhere", false, "take all networks away, so that it may log in from any address")
 	f.Uint32Var(&change.queryRate, "query-rate", 0, "queries a second on one node; 0 selects the default of 1000")
 	f.Uint32Var(&change.transformRate, "transform-rate", 0, "changes a second on one node, and creates of domains over all nodes; 0 selects the default of 200")
 	f.BoolVar(&change.noAutomation, "no-automation", false, "its names do not follow their CDS, CDNSKEY and CSYNC records; --no-automation=false takes this back")
@@ -138,7 +136,7 @@ func registrarUpdate(a *cli.App, cmd *cobra.Command, id string, c *registrarChan
 	update := &fsmpb.RegistrarUpdate{
 		Id: id, AddTlds: c.addTLDs, RemoveTlds: c.removeTLDs, AddThinTlds: c.addThin, RemoveThinTlds: c.removeThin,
 		AddSources: c.addSources, RemoveSources: c.removeSources, DepositReference: c.reference, AccountCurrency: c.currency, AddCurrencies: c.addCurrencies,
-		DepositBookedOn: c.bookedOn, DepositDiffersFromRow: c.differsFrom,
+		DepositBookedOn: c.bookedOn, DepositDiffersFromRow: c.differsFrom, FromAnywhere: c.anywhere,
 	}
 	given := cmd.Flags().Changed
 	update.Public = c.public.message(given)

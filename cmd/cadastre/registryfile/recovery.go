@@ -37,7 +37,31 @@ func (f *File) Storage() (storage.Config, error) {
 	return to, nil
 }
 
-// Check checks a file that a restore would write, as Read does, but prints nothing.
+// ReadForRestore reads and checks only the nodes and their settings. The TLDs and the billing
+// settings of a restored registry are in its data, so the result has neither.
+func ReadForRestore(path string) (*File, error) {
+	text, err := textfile.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	d := tomlfile.NewDraft(path, text)
+	f := &File{Text: text, settings: d.Settings, Dir: filepath.Dir(path), Attachments: map[string][]byte{}}
+	if d.Settings != nil {
+		f.readTop(d)
+		f.readNodes(d)
+		d.Check("node", nodeStandIns(), func(s tomlfile.Settings) error { return f.readShared(s, ForSetup) })
+	}
+	if mistakes := d.Mistakes(); len(mistakes) > 0 {
+		return nil, fmt.Errorf("a restore refuses the settings: %s", joinMistakes(path, mistakes))
+	}
+	return f, nil
+}
+
+func joinMistakes(path string, mistakes []string) string {
+	return strings.ReplaceAll(strings.Join(mistakes, "; "), path, filepath.Base(path))
+}
+
+// Check checks a file as Read does, but prints nothing.
 func Check(path string) error {
 	text, err := textfile.ReadFile(path)
 	if err != nil {
@@ -47,7 +71,7 @@ func Check(path string) error {
 	if len(mistakes) == 0 {
 		return nil
 	}
-	return fmt.Errorf("a restore would refuse the settings: %s", strings.ReplaceAll(strings.Join(mistakes, "; "), path, filepath.Base(path)))
+	return fmt.Errorf("\"cadastre setup -f\" would refuse the settings: %s", joinMistakes(path, mistakes))
 }
 
 // NodeIn returns the node with this id from the settings of a registry.toml. isListed is false if

@@ -226,14 +226,15 @@ func newAPITokenResumeCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
 		Use:   "resume",
-		Short: "Let API tokens work again after a restore",
+		Short: "Let API tokens, logins of staff and grants work again after a restore",
 		Long: `A restore or a recovery suspends all tokens, because it may bring back tokens that were revoked later.
-Revoke those again, and then run this command for the others. It needs the role keeper.`,
+A restore also holds the disclosure grants and the earlier logins of staff. Revoke again what you had revoked, and then
+run this command for the rest. It needs the role keeper, and no second person.`,
 		Example: "  cadastre api token resume",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			command := &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ApiTokensResume{ApiTokensResume: &fsmpb.APITokensResume{}}}
-			return flags.CommitAndPrint(a, cmd, command, map[string]any{}, "No API token is suspended any more.")
+			return flags.CommitAndPrint(a, cmd, command, map[string]any{}, "No API token, login or grant is suspended any more.")
 		},
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")

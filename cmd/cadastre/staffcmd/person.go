@@ -24,7 +24,7 @@ func NewPersonCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "person",
 		Short: "Manage users and their roles",
-		Long: `Until you assign roles, every staff user may do everything. Every staff role but zone may read.
+		Long: `In a new registry, admin has all roles, and other staff have none until you give them some. Every staff role but zone may read.
 viewer      only reads
 support     sets statuses, and transfers, deletes and changes domains
 policy      makes the rules: TLDs, lists, tokens, launches, registrars
@@ -32,7 +32,7 @@ finance     manages deposits and credit
 keeper      the administrator: manages users, keys, nodes, the clock, and everything else
 zone        for outsiders, and only alone: reads nothing but "cadastre events --zone"
 A person can have several. People of a registrar are technical (names and messages), billing (money) or manager (both, and its people).`,
-		Example: "  cadastre person set ann --role keeper\n  cadastre person set --others --role viewer",
+		Example: "  cadastre person set ann --role keeper\n  cadastre person set bob --role support",
 	}
 	flags.AddFlags(cmd)
 	cmd.AddCommand(newPersonInviteCommand(a, flags))
@@ -87,13 +87,13 @@ func newPersonListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 					login = strings.TrimSpace(login + " (invitation open until " + d.InvitedUntil + ")")
 				}
 				documents = append(documents, d)
-				rows = append(rows, []string{cmp.Or(d.Name, othersName), d.Registrar, strings.Join(d.Roles, ","), cmp.Or(strings.Join(d.TLDs, ","), "all"), login})
+				rows = append(rows, []string{cmp.Or(d.Name, othersName), d.Registrar, cmp.Or(strings.Join(d.Roles, ","), "none"), cmp.Or(strings.Join(d.TLDs, ","), "all"), login})
 			}
 			if len(documents) == 0 {
 				return a.PrintList(documents, rows, "Nobody has roles: every operator may do everything.")
 			}
 			if !slices.ContainsFunc(documents, func(d PersonDocument) bool { return d.Name == "" }) {
-				a.Printf("Staff who are not on this list may do everything. To end that: cadastre person set --others --role viewer\n")
+				a.Printf("Staff who are not on this list may do everything. To end that: cadastre person remove --others\n")
 			}
 			return a.PrintList(documents, rows, a.FormatNameTable(rows))
 		},
@@ -106,9 +106,10 @@ func newPersonRemoveCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		others            bool
 	)
 	cmd := &cobra.Command{
-		Use:     "remove NAME",
-		Short:   "Remove a person's roles",
-		Long:    "Takes the roles of a person away: a member of staff then has those of all others. With --others, everybody without roles may do everything again.",
+		Use:   "remove NAME",
+		Short: "Remove a person's roles",
+		Long: `Takes all roles of a person away. While unlisted staff have roles, a member of staff stays on the list with none.
+With --others, unlisted staff have no roles from now on.`,
 		Example: "  cadastre person remove bob",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -124,13 +125,13 @@ func newPersonRemoveCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				}
 				text := name + " has no roles any more."
 				if others {
-					text = "Every operator who has no roles may do everything again."
+					text = "Staff who are not listed have no roles any more."
 				}
 				return a.PrintResult(map[string]any{"name": name, "raft_index": result.GetIndex()}, text)
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&others, "others", false, "all staff users without roles of their own")
+	cmd.Flags().BoolVar(&others, "others", false, "all staff who are not listed")
 	cmd.Flags().StringVar(&registrar, "registrar", "", "registrar for which the person works")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd

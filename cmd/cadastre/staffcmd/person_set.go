@@ -32,7 +32,7 @@ func newPersonSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Short: "Add a person, or change a person's roles, TLDs or ways to log in",
 		Long: `Each flag replaces the values of its kind, and what is left out stays as it is. A new person needs --role.
 Staff are known by the name in their certificate (cadastre ca operator). With --others instead of a name, the roles are those of
-every operator who has none: this takes a keeper. A registrar's people log in by a requester's certificate (cadastre ca requester) or
+all staff who are not listed: this takes a keeper. A registrar's people log in by a requester's certificate (cadastre ca requester) or
 by OpenID.`,
 		Example: `  cadastre person set ann --role support --role policy --tld example --dev /tmp/cadastre
   cadastre person set eve --registrar reg-a --role technical --openid-issuer https://idp.example --openid-subject 7 --dev /tmp/cadastre`,
@@ -61,7 +61,7 @@ by OpenID.`,
 		"viewer, support, policy, finance, keeper, zone, auction; for a registrar's people technical, billing, manager (repeatable)")
 	f.StringSliceVar(&given.person.Tlds, "tld", nil, "TLD to which the roles of a member of staff are limited (repeatable; a new person has all)")
 	f.BoolVar(&given.allTLDs, "all-tlds", false, "remove the limit to some TLDs")
-	f.BoolVar(&given.others, "others", false, "every operator who has no roles")
+	f.BoolVar(&given.others, "others", false, "all staff who are not listed")
 	f.StringVar(&given.person.Registrar, "registrar", "", "registrar for which the person works")
 	f.StringVar(&given.cert, "requester-cert", "", "the person's certificate, from cadastre ca requester")
 	f.BoolVar(&given.noCert, "no-requester-cert", false, "remove the person's certificate")
@@ -125,7 +125,7 @@ func showPersonSet(a *cli.App, sent *fsmpb.PersonSet, response *clusterpb.Execut
 	}
 	text := fmt.Sprintf("%s is %s now.", sent.GetName(), strings.Join(roles, " and "))
 	if sent.GetName() == registry.Others {
-		text = fmt.Sprintf("Whoever has no roles of their own is %s now. That holds for you too: see \"cadastre person list\".", strings.Join(roles, " and "))
+		text = fmt.Sprintf("Whoever is not listed is %s now. That may be you too: see \"cadastre person list\".", strings.Join(roles, " and "))
 	}
 	if len(person.GetTlds()) > 0 {
 		text += " The roles are for ." + strings.Join(person.GetTlds(), ", .") + " only."
