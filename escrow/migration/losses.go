@@ -96,12 +96,15 @@ func (d *Due) text() string {
 	if d.Expired+d.Deleted+d.Transferred+d.Renewed == 0 {
 		return ""
 	}
-	charged := ""
-	for _, currency := range slices.Sorted(maps.Keys(d.ChargedMinor)) {
-		charged += ", " + d.charged(currency).FormatWithCurrency(currency)
-	}
 	return fmt.Sprintf("\nPast their dates:\n%9d leave the zone unless they are renewed in time\n%9d are purged later than was due\n"+
-		"%9d go to another registrar at once\n%9d are renewed and charged at once%s\n", d.Expired, d.Deleted, d.Transferred, d.Renewed, charged)
+		"%9d go to another registrar at once\n%9d are renewed and charged at once%s\n", d.Expired, d.Deleted, d.Transferred, d.Renewed, d.chargedText())
+}
+
+func (d *Due) chargedText() (text string) {
+	for _, currency := range slices.Sorted(maps.Keys(d.ChargedMinor)) {
+		text += ", " + d.charged(currency).FormatWithCurrency(currency)
+	}
+	return text
 }
 
 // loseNamed reports a loss that makes the import fail unless it is accepted by its name.

@@ -30,6 +30,7 @@ func (w *world) countDomains() (n int) {
 func TestNoNameLeavesTheZoneOrIsPurgedByBeingImported(t *testing.T) {
 	for _, days := range []uint32{0, 30} {
 		w := newWorld(t, date("2027-03-01"))
+		w.enable("acme")
 		w.setPolicy(func(p *registry.TLDPolicy) {
 			p.AutoRenew, p.ExpiryGraceDays, p.RedemptionDays, p.PendingDeleteDays = false, days, days, days
 		})
@@ -39,9 +40,9 @@ func TestNoNameLeavesTheZoneOrIsPurgedByBeingImported(t *testing.T) {
 		}
 		source, until := domainTable(t, overdueNames), w.now().AddDate(0, 0, max(7, int(days)))
 		for _, dryRun := range []bool{true, false} {
-			s := w.take(source, migration.Options{DryRun: dryRun, Zone: writeFile(t, "zone", zone)}, "[expired]", "[overdue_deletion]",
+			s := w.take(source, migration.Options{DryRun: dryRun, Zone: writeFile(t, "zone", zone), Accept: []string{"expired"}}, "[expired]", "[overdue_deletion]",
 				"ministry.example\tits term ended at 2020-01-01T00:00:00Z: unless it is renewed by "+until.Format(time.RFC3339))
-			want(t, "7 {4 3 0 0 map[] map[]} 0", s.Misfits, s.Due, s.Zone.Differences)
+			want(t, "3 {4 3 0 0 map[] map[]} 0", s.Misfits, s.Due, s.Zone.Differences)
 			wantAll(t, s.Text(""), "4 leave the zone unless", "3 are purged later")
 		}
 		imported := w.zone()
@@ -59,7 +60,7 @@ func TestAnOverdueTransferDoesNotPurgeAnExpiredName(t *testing.T) {
 		w.setPolicy(func(p *registry.TLDPolicy) { p.AutoRenew, p.ExpiryGraceDays = false, 0 })
 		source := domainTable(t, "name,sponsor,expires_at,name_servers,transfer,transfer_requested_at,transfer_act_at\n"+
 			"a.example,acme,"+expiry+",ns.b.test,\"pending, acme to beta\",2016-01-01,2016-01-06\n")
-		w.take(source, migration.Options{}, "unless it is renewed by 2027-03-08T00:00:00Z", "[overdue_transfer]")
+		w.take(source, acceptingOverdue(), "unless it is renewed by 2027-03-08T00:00:00Z", "[overdue_transfer]")
 		w.pass(date("2027-03-08").Add(-time.Second))
 		wantAll(t, w.zone(), "a.example.")
 		want(t, "beta 2027-03-08 00:00:00", w.domain("a.example").Sponsor, w.domain("a.example").NextDueAt())
@@ -92,7 +93,7 @@ func TestAWrongDateOfExpiryCanBeCorrected(t *testing.T) {
 	w := newWorld(t, date("2027-03-01"))
 	w.setPolicy(func(p *registry.TLDPolicy) { p.AutoRenew = false })
 	wrong := domainTable(t, "name,sponsor,expires_at\na.example,acme,2027-01-06\n")
-	w.take(wrong, migration.Options{}, "[expired]")
+	w.take(wrong, acceptingOverdue(), "[expired]")
 	w.pass(w.now().Add(time.Hour))
 	want(t, "{1 0 1 0 0}", w.take(wrong, migration.Options{}, "unless it is renewed by 2027-03-08T00:00:00Z").Domains)
 	w.take(domainTable(t, "name,sponsor,expires_at\na.example,acme,2027-06-01\n"), migration.Options{})
@@ -115,7 +116,7 @@ func TestNoChargeIsForetoldForANameThatItsTransferExtends(t *testing.T) {
 	w.enable("acme", "beta")
 	source := domainTable(t, "name,sponsor,expires_at,transfer,transfer_requested_at,transfer_act_at\n"+
 		"a.example,acme,2027-02-01,\"pending, acme to beta\",2027-01-01,2027-01-06\n")
-	want(t, "map[overdue_transfer:1]", w.take(source, migration.Options{}, "[overdue_transfer]").Losses)
+	want(t, "map[overdue_transfer:1]", w.take(source, acceptingOverdue(), "[overdue_transfer]").Accepted)
 	w.pass(w.now().Add(time.Minute))
 	want(t, "beta 2028-02-01 00:00:00", w.domain("a.example").Sponsor, w.domain("a.example").ExpiresAt)
 }

@@ -43,6 +43,7 @@ func (m *importer) prepare(r *record) {
 		m.prepareDomain(r)
 		return
 	}
+	m.keepIfDue(r)
 	m.keep(m.named.add(r.group(), r))
 }
 
@@ -79,6 +80,7 @@ func (m *importer) prepareDomain(r *record) {
 	if !m.isDifferential() && !m.delegations.isWholeSource() { // those lack the contacts
 		m.recordContacts(r)
 	}
+	m.keepIfDue(r)
 	m.keep(m.domains.add(r.GetKey(), r))
 }
 

@@ -71,7 +71,7 @@ type Options struct {
 	// IsRehearsed says that the registry publishes only after the import has ended.
 	IsRehearsed bool
 	// Accept has the names of the losses that do not make the import fail, in addition to those
-	// that the map accepts.
+	// that the map accepts. Some of them stop an import into a live TLD unless they are accepted.
 	Accept []string
 	// Premium gives imported names that are on the list of premium names the classes and prices of
 	// that list.
@@ -137,6 +137,8 @@ type importer struct {
 	delegations *delegations
 	// sent has the objects that were handed over, for the read-back.
 	sent pile
+	// due has a copy of the objects that may be past their dates (see consent.go).
+	due pile
 	// hasHolders is set if the table of domains has their registrants too, and lacksMap if a heading is unknown.
 	hasHolders, lacksMap bool
 	// domainSheet is the sheet that was taken because no other of its workbook has domain names.
@@ -190,7 +192,7 @@ func Run(ctx context.Context, source Source, options *Options) (*Summary, error)
 	defer cancel()
 	for _, sorter := range []*linesort.Sorter{
 		&m.byROID.Sorter, &m.byName.Sorter, &m.named.Sorter, &m.domains.Sorter, &m.absentDomains.Sorter, &m.absent.Sorter, &m.sent.Sorter, &m.links, &m.zone,
-		&m.holders.Sorter, &m.published, &m.laterNotes,
+		&m.holders.Sorter, &m.due.Sorter, &m.published, &m.laterNotes,
 	} {
 		sorter.Dir = options.Dir
 		sorter.Run = sortBytes
@@ -207,7 +209,7 @@ func Run(ctx context.Context, source Source, options *Options) (*Summary, error)
 func (m *importer) takeSteps(source Source) error {
 	for _, step := range []func() error{
 		func() error { return source.read(m) }, m.findMirror, m.nameHosts, m.refuseRenamings, m.resolve, m.readZone, m.matchRegistrars, m.requireNoBlocker,
-		m.beginRun, m.sendRegistrars, m.sendNamed, m.amendLinks, m.sendDomains, m.recordOtherUsers,
+		m.requireConsent, m.beginRun, m.sendRegistrars, m.sendNamed, m.amendLinks, m.sendDomains, m.recordOtherUsers,
 		m.sendAbsent, m.readBack, m.readPublished, m.predictUnchanged, m.compareZone, m.endRun,
 	} {
 		if err := step(); err != nil || m.failed() != nil {

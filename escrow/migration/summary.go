@@ -164,6 +164,7 @@ func (s *Summary) decisionsText(report string) string {
 		fmt.Fprintf(&b, "\nLosses by name: %s. Correct the files, or accept those that you can live with: --accept %s\n",
 			countsText(s.Losses), strings.Join(slices.Sorted(maps.Keys(s.Losses)), ","))
 	}
+	b.WriteString(s.consentText())
 	return b.String()
 }
 

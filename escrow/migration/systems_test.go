@@ -30,7 +30,7 @@ func TestTablesOfFRED(t *testing.T) {
 	// The key is that of RFC 8080 section 6.1; ldns-key2ds computed its DS record for this name.
 	zone := writeFile(t, "zone", "$TTL 60\n@ SOA a.nic.test. h 7 1 1 1 1\n@ NS a.nic.test.\nshop NS ns1.shop\nshop NS ns.hoster.test.\nns1.shop A 192.0.2.1\nns1.shop AAAA 2001:db8::1\n"+
 		"shop DS 3613 15 2 084cae88f099f2b9d64302690df8f0fba3fcabeb00e4dd2cfe85630f9295530d\nblog NS ns1.shop\nblog NS ns2.shop\nshop.co NS ns1.shop\nshop.co NS ns.hoster.test.\n")
-	s := w.take(exported("fred", ".csv"), migration.Options{Zone: zone}, "court.example\tits term ended at 2025-04-30")
+	s := w.take(exported("fred", ".csv"), migration.Options{Zone: zone, Accept: []string{"expired"}}, "court.example\tits term ended at 2025-04-30")
 	want(t, "7 3 0", s.Domains.Created, s.Contacts.Created, s.Zone.Differences)
 	shop, lapsed, holder, company := w.domain("shop.example"), w.domain("lapsed.example"), w.contact("HOLDER-1"), w.contact("COMPANY-1")
 	want(t, "D0000000020-XX REG-ALFA 2028-04-30 22:00:00 [serverUpdateProhibited] 3", shop.ROID, shop.Sponsor, shop.ExpiresAt, shop.Statuses, len(shop.Contacts))

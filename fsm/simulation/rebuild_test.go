@@ -107,6 +107,7 @@ func (s *successor) takeDeposit(old *store.ReadTx, tld *registry.TLD, dir string
 	}
 	var report strings.Builder
 	options := &migration.Options{
+		Accept:   []string{"charged", "expired", "overdue_transfer"},
 		Registry: s, Follower: s, Level: registry.MaxFeatureLevel, Now: s.now, Dir: dir, Report: &report, TLDs: map[registry.DomainName]*registry.TLD{}, Registrars: map[registry.RegistrarID]*registry.Registrar{},
 	}
 	s.view(func(tx *store.ReadTx) {

@@ -50,7 +50,7 @@ goes on with it:
   encoding = 'windows-1252'      # default UTF-8 or UTF-16; --encoding overrules it
   backslashes = 'escapes'        # \n, \t and \\ as COPY and mysql write them; or 'text'
   struck_out = 'drop'            # or 'keep': a row with struck-out text waits for this line
-  accept = ['phone']             # losses that do not make the exit status 1, as with --accept
+  accept = ['phone']             # losses that you can live with, as with --accept
   [domains]                      # also [hosts], [contacts], [registrars]
   ignore = ['Remark']            # columns that are left out; any other unknown one stops the import
   name_servers = ['NS1', 'NS2']

@@ -24,7 +24,8 @@ import (
 // objectImportHelp is the help text that the imports of deposits and tables share.
 const objectImportHelp = `ROIDs, dates, statuses, grace periods, transfers, contacts and DS records are kept. Nothing is charged.
 Registrars that are not here are made, disabled. No name is purged by being imported: what is overdue
-begins at the import, and is listed with all that will be charged.
+begins at the import. If that would charge for an object, let it expire or transfer it in a live TLD,
+the import stops before its first change, and names the --accept that it needs.
 
 ` + importHelp
 
@@ -66,7 +67,7 @@ func (o *objectImport) register(cmd *cobra.Command) {
 	f.BoolVar(&o.afterFinish, "after-finish", false, "correct a TLD that has followed another registry and is live now")
 	f.BoolVar(&o.isRehearsed, "rehearsed", false, "set by a rehearsal, which publishes only between its commands")
 	f.Lookup("rehearsed").Hidden = true
-	f.StringSliceVar(&o.accept, "accept", nil, "losses that do not make the exit status 1: "+strings.Join(migration.LossNames(), ", "))
+	f.StringSliceVar(&o.accept, "accept", nil, "losses that neither stop the import nor make the exit status 1: "+strings.Join(migration.LossNames(), ", "))
 	f.StringVar(&o.reason, "reason", "import", "what the history gives as the reason")
 	f.StringVar(&o.report, "report", "", "where all findings are listed (default: FILE.skipped)")
 }
@@ -150,6 +151,9 @@ func (o *objectImport) run(ctx context.Context, a *cli.App, flags *cli.ConnFlags
 	options.Progress = func(done, all int) { bar.Update("importing", int64(done), int64(all), fmt.Sprintf("%d objects", all)) }
 	summary, err := migration.Run(ctx, source, options)
 	bar.End()
+	if _, isUnaccepted := errors.AsType[*migration.UnacceptedError](err); isUnaccepted {
+		err = fmt.Errorf("%w. They are listed in %s", err, o.report)
+	}
 	if err := errors.Join(err, report.Flush(), f.Close()); err != nil {
 		return err
 	}
