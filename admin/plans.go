@@ -19,13 +19,13 @@ import (
 func (s *Service) PlanPreview(ctx context.Context, req *clusterpb.PlanPreviewRequest) (*clusterpb.PlanPreviewResponse, error) {
 	out := &clusterpb.PlanPreviewResponse{}
 	return out, s.overRegister(ctx, func(ctx context.Context, tx *store.ReadTx) error {
-		var keepDS, remaining []string
+		var remaining []string
 		draft, err := fsm.Rules().PreviewPlan(tx, &core.PlanRequest{
 			Operator: cluster.CallerActor(ctx).GetId(), Action: req.GetAction(), Names: req.GetNames(), Interrupted: ctx.Err,
 			Each: func(tried *core.Tried) {
 				out.Rows = append(out.Rows, plans.RowOf(tx, tried))
 				if tried.Before != nil && plans.KeepsFormerDS(tried.Before, req.GetAction().GetDomainServerSet()) {
-					keepDS = append(keepDS, string(tried.Before.Name))
+					out.KeepsFormerDs = append(out.KeepsFormerDs, string(tried.Before.Name))
 				}
 				if tried.After != nil {
 					remaining = append(remaining, namestate.RemainingHosts(tried.State, tried.After)...)
@@ -38,7 +38,7 @@ func (s *Service) PlanPreview(ctx context.Context, req *clusterpb.PlanPreviewReq
 		earlier, firstMs, err := core.EarlierChanges(tx, draft.Action.GetUndo(), ctx.Err)
 		out.Action = draft.Action
 		out.Groups = draft.Groups
-		out.Warning = cmp.Or(plans.WarningText(draft.LeavingDNS, earlier, firstMs), plans.FormerDSWarning(keepDS))
+		out.Warning = plans.WarningText(draft.LeavingDNS, earlier, firstMs)
 		if out.Warning == "" && len(remaining) > 0 {
 			out.Warning = namestate.RemainingHostsText(plans.HostsInWarning(remaining)) + "."
 		}

@@ -27,6 +27,7 @@ type planInput struct {
 	Remove      []string               `json:"remove,omitempty" for:"status" doc:"For status: server statuses to remove."`
 	NameServers *[]registry.DomainName `json:"name_servers,omitempty" for:"set" doc:"For set. An empty list removes all."`
 	DS          *[]string              `json:"ds,omitempty" for:"set" doc:"For set: DS records as in a zone file. An empty list removes all."`
+	KeepDS      bool                   `json:"keep_ds,omitempty" for:"set" doc:"For set: keep the DS records. Replacing all name servers of a signed name needs this or ds."`
 	PriceClass  *string                `json:"price_class,omitempty" for:"set" doc:"For set. It also needs the role policy."`
 	Registrant  registry.ContactID     `json:"registrant,omitempty" for:"set transfer" doc:"For set and transfer."`
 	To          registry.RegistrarID   `json:"to,omitempty" for:"transfer" doc:"For transfer: the new registrar."`
@@ -56,7 +57,11 @@ func (in *planInput) preview(c *call) (*plans.Preview, error) {
 			return nil, err
 		}
 	}
-	return plans.NewPreview(c.ctx, c.admin(), action, names)
+	preview, err := plans.NewPreview(c.ctx, c.admin(), action, names)
+	if err == nil && len(preview.KeepsFormerDS) > 0 && !in.KeepDS {
+		return nil, invalid("ds", plans.DSQuestion(preview.KeepsFormerDS)+". Give ds with the new records or with none, or keep_ds")
+	}
+	return preview, err
 }
 
 func (in *planInput) action() (*fsmpb.PlanAction, error) {
@@ -96,6 +101,9 @@ func (in *planInput) fill(set *fsmpb.DomainServerSet) error {
 	}
 	if in.NameServers != nil {
 		set.NameServers = &fsmpb.NameServerSet{Names: texts(*in.NameServers)}
+	}
+	if in.KeepDS && (in.DS != nil || in.NameServers == nil) {
+		return invalid("keep_ds", "it goes with name_servers, and without ds")
 	}
 	if in.DS == nil {
 		return nil

@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 
 	"cadastre/registry"
@@ -20,7 +21,11 @@ func TestStoryPlansByAPI(t *testing.T) {
 	staff.call("POST /v1/plans/preview", `{"action": "delete", "filter": "ns="}`).is(400, `{"field": "filter"}`)
 	staff.call("POST /v1/plans/preview", `{"action": "delete", "filter": "registar=registrar-a"}`).is(422, `{"field": "registar"}`)
 	staff.call("POST /v1/plans/preview", `{"action": "lock", "now": true}`).is(400, `{"field": "now"}`)
-	const set = `"action": "set", "filter": "contains=meadow", "name_servers": ["ns1.new.net", "ns2.new.net"]`
+	s.MustCLI("domain", "set", "meadow.example", "--ds", "4711 13 2 "+strings.Repeat("ab", 32), "--reason", "test")
+	const newServers = `"action": "set", "filter": "contains=meadow", "name_servers": ["ns1.new.net", "ns2.new.net"]`
+	staff.call("POST /v1/plans/preview", "{"+newServers+"}").is(400, `{"field": "ds"}`)
+	staff.call("POST /v1/plans/preview", "{"+newServers+`, "keep_ds": true, "ds": []}`).is(400, `{"field": "keep_ds"}`)
+	const set = newServers + `, "keep_ds": true`
 	outdated := confirmed(set, `{"waiting": 1}`)
 	s.run("domain status meadow.example --add serverRenewProhibited --reason test")
 	staff.call("POST /v1/plans", outdated).is(409, `{"field": "digest"}`)

@@ -19,26 +19,32 @@ func domainUpdateOrders() []order {
 		kind: kind, verb: "update", title: "Change a name", subtitle: "Edit what is to be different.",
 		action: "Change", done: "Changed", line: "update", isEdit: true,
 		fields: func(_ *ordering, i *orderItem) []field {
-			return append([]field{{Name: "registrant", Label: "Registrant", Hint: "The id of a contact.", Value: string(i.domain.Registrant)}},
-				domainPartFields("", i.domain)...)
+			holder := field{Name: "registrant", Label: "Registrant", Hint: "The id of a contact.", Value: string(i.domain.Registrant)}
+			parts := slices.Insert(domainPartFields("", i.domain), orders.Signers+1, dsChoiceFields(i.domain)...)
+			return append([]field{holder}, parts...)
 		},
 		compose: func(o *ordering, i *orderItem) error {
 			want, err := o.parseParts("", i)
+			want, errChoice := o.withDSChoice(i, want, keepRemoveOrReplaceDS)
 			o.composeUpdate(i, want, o.value("registrant"))
-			return err
+			return cmp.Or(err, errChoice)
 		},
 	}, {
 		kind: kind, verb: "change", title: "Change many names", subtitle: "What you leave empty stays as it is.", action: "Change", done: "Changed", line: "update",
 		fields: func(*ordering, *orderItem) []field {
 			holder := field{Name: "registrant", Label: "New registrant", Hint: "The id of a contact."}
-			return slices.Concat([]field{holder}, domainPartFields("add", &registry.Domain{}), domainPartFields("remove", &registry.Domain{}))
+			none := &registry.Domain{}
+			return slices.Concat([]field{holder}, domainPartFields("add", none), domainPartFields("remove", none), []field{dsChoiceField()})
 		},
 		compose: composeChangeOfMany,
 	}, {
 		kind: kind, verb: "replace-ns", title: "Replace a name server", subtitle: "On all your names that use it. You can untick some.",
 		action: "Change", done: "Changed", line: "update", find: findUsersOfServer, compose: composeReplacement,
 		fields: func(*ordering, *orderItem) []field {
-			return []field{{Name: "old", Label: "Old name server", Required: true, Mono: true}, {Name: "new", Label: "New name server", Required: true, Mono: true}}
+			return []field{
+				{Name: "old", Label: "Old name server", Required: true, Mono: true}, {Name: "new", Label: "New name server", Required: true, Mono: true},
+				dsChoiceField(),
+			}
 		},
 	}}
 }
@@ -197,27 +203,27 @@ func withoutItems(have, removed []string) []string {
 	})
 }
 
-func (o *ordering) composeDifference(i *orderItem, add, remove orders.Parts) {
+func (o *ordering) composeDifference(i *orderItem, add, remove orders.Parts) error {
 	want := orders.PartsOf(i.domain)
 	for part := range want {
 		want[part] = withoutItems(want[part], remove[part])
 		want[part] = append(want[part], orders.Missing(want[part], add[part])...)
 	}
+	want, err := o.withDSChoice(i, want, keepOrRemoveDS)
 	o.composeUpdate(i, want, cmp.Or(o.entry("registrant"), string(i.domain.Registrant)))
+	return err
 }
 
 func composeChangeOfMany(o *ordering, i *orderItem) error {
 	add, errAdd := o.parseParts("add", i)
 	remove, errRemove := o.parseParts("remove", i)
-	o.composeDifference(i, add, remove)
-	return cmp.Or(errAdd, errRemove)
+	return cmp.Or(errAdd, errRemove, o.composeDifference(i, add, remove))
 }
 
 func composeReplacement(o *ordering, i *orderItem) error {
 	old, errOld := o.parseServers("old", i.tld)
 	next, errNew := o.parseServers("new", i.tld)
-	o.composeDifference(i, orders.Parts{orders.Servers: next}, orders.Parts{orders.Servers: old})
-	return cmp.Or(errOld, errNew)
+	return cmp.Or(errOld, errNew, o.composeDifference(i, orders.Parts{orders.Servers: next}, orders.Parts{orders.Servers: old}))
 }
 
 func findUsersOfServer(o *ordering) (names []listing.NamedDomain, err error) {

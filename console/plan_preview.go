@@ -29,6 +29,9 @@ func (req *request) previewPlan(words planWords, action *fsmpb.PlanAction, names
 	if err != nil {
 		return nil, err
 	}
+	if len(preview.KeepsFormerDS) > 0 && req.value("ds") != keepDS {
+		return nil, askAboutDS("ds", keepOrRemoveDS, preview.KeepsFormerDS...)
+	}
 	counts := preview.Counts()
 	hasTicks := action.GetUndo() == nil && len(names) <= maxBulkNames
 	p := &plan{Dangerous: true, Notes: []string{"In all: " + plans.CountsText(counts, registry.PlanDraft) + "."}}

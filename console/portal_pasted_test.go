@@ -85,4 +85,11 @@ func (p *portalStory) pastesServersAndRecords(t *testing.T) {
 		return err == nil && errDS == nil && strings.Count(answer.String(), ".hoster.invalid.") == 2 &&
 			len(signers.Answer) == 1 && strings.HasSuffix(signers.Answer[0].String(), "11111 13 2 "+strings.ToUpper(half+half))
 	})
+
+	p.resize(375, 740)
+	submit("servers", "servers", "ns1.other.invalid\nns2.other.invalid", "Nothing is saved yet")
+	p.shoot("portal-ds-choice")
+	p.fill("The present DNSSEC records", "remove")
+	p.click("Save")
+	p.has("Your change is saved", "ns1.other.invalid")
 }

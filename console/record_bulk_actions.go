@@ -36,7 +36,10 @@ func bulkActions() []bulkAction {
 			Fields: []field{
 				{Name: "registrant", Label: "Registrant", Hint: "A contact of their registrar. " + keeps},
 				{Name: "ns", Label: "Name servers", Hint: "One on each line. " + keeps, Kind: fieldLines, Mono: true},
-				{Name: "ds", Label: "DS records", Kind: fieldSelect, Options: []option{{"", "Keep them"}, {"remove", "Remove them"}}}, inCase,
+				{Name: "ds", Label: "DS records", Kind: fieldSelect, Options: []option{
+					{"", "Ask me if a signed name loses all its name servers"}, {keepDS, "Keep them"}, {removeDS, "Remove them"},
+				}},
+				inCase,
 			},
 		},
 		{
@@ -85,12 +88,15 @@ func bulkSet(req *request) (_ *fsmpb.PlanAction, arguments []string, err error) 
 	if req.value("registrant") != "" {
 		c.Registrant = new(req.value("registrant"))
 	}
-	if req.value("ds") == "remove" {
+	if req.value("ds") == removeDS {
 		c.Ds = &fsmpb.DelegationSignerSet{}
 		arguments = append(arguments, "--ds", "")
 	}
 	if req.value("ns") != "" {
 		c.NameServers, err = req.serverSet()
+		if req.value("ds") == keepDS {
+			arguments = append(arguments, "--keep-ds")
+		}
 	}
 	if len(arguments) == 1 {
 		return nil, nil, nil

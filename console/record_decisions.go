@@ -191,8 +191,11 @@ func replaceableFields(d *registry.Domain) []field {
 }
 
 func decideSet(req *request, r *record) *change {
+	fields := replaceableFields(r.Domain)
+	afterDS := slices.IndexFunc(fields, func(f field) bool { return f.Name == "ds" }) + 1
+	fields = slices.Insert(fields, afterDS, dsChoiceFields(r.Domain)...)
 	return &change{
-		Head: head{Title: "Replace the registrant or name servers of " + r.Key}, Fields: append(replaceableFields(r.Domain), caseField()),
+		Head: head{Title: "Replace the registrant or name servers of " + r.Key}, Fields: append(fields, caseField()),
 		Plan: func() (_ *plan, err error) {
 			c := &fsmpb.DomainServerSet{Name: r.Key, Case: req.namedCase()}
 			var flags []string
@@ -217,10 +220,17 @@ func decideSet(req *request, r *record) *change {
 			if flags == nil {
 				return &plan{Notes: []string{"Nothing: the name has all this already."}}, nil
 			}
-			p := &plan{Button: "Change " + r.Key, Done: r.Key + " is changed.", Dangerous: true}
-			if plans.KeepsFormerDS(r.Domain, c) {
-				p.Notes = append(p.Notes, plans.FormerDSWarning([]string{r.Key}))
+			switch choice := req.value(dsChoice); {
+			case !plans.KeepsFormerDS(r.Domain, c):
+			case choice == keepDS:
+				flags = append(flags, "--keep-ds")
+			case choice == removeDS:
+				c.Ds = &fsmpb.DelegationSignerSet{}
+				flags = append(flags, "--ds", "")
+			default:
+				return nil, askAboutDS(dsChoice, keepRemoveOrReplaceDS, r.Key)
 			}
+			p := &plan{Button: "Change " + r.Key, Done: r.Key + " is changed.", Dangerous: true}
 			return req.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerSet{DomainServerSet: c}}, c, append([]string{"set", r.Key}, flags...)...)
 		},
 	}

@@ -33,6 +33,8 @@ type Preview struct {
 	Rows []*clusterpb.PlanRow
 	// Warning is to be shown with the plan, unless it is empty.
 	Warning string
+	// KeepsFormerDS has the names for which the function of that name is true.
+	KeepsFormerDS []string
 }
 
 // NewPreview asks the service what the action would do to the names. For an undo, names is empty.
@@ -49,6 +51,7 @@ func NewPreview(ctx context.Context, admin clusterpb.AdminClient, action *fsmpb.
 		}
 		p.Action, p.Groups = response.GetAction(), slices.Compact(slices.Sorted(slices.Values(append(p.Groups, response.GetGroups()...))))
 		p.Warning = strings.TrimSpace(p.Warning + " " + response.GetWarning())
+		p.KeepsFormerDS = append(p.KeepsFormerDS, response.GetKeepsFormerDs()...)
 		for _, row := range response.GetRows() {
 			p.Items = append(p.Items, row.GetItem())
 			p.Rows = append(p.Rows, row)

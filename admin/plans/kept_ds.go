@@ -2,7 +2,6 @@ package plans
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"cadastre/fsm/fsmpb"
@@ -10,16 +9,14 @@ import (
 )
 
 // KeepsFormerDS reports whether a change replaces all name servers of a signed name and leaves its DS records.
+// Whoever asks for such a change has to say that this is meant.
 func KeepsFormerDS(d *registry.Domain, c *fsmpb.DomainServerSet) bool {
-	servers := c.GetNameServers().GetNames()
-	return len(servers) > 0 && c.GetDs() == nil && len(d.DS)+len(d.Keys) > 0 &&
-		!slices.ContainsFunc(d.NameServerNames(), func(name registry.DomainName) bool { return slices.Contains(servers, string(name)) })
+	return c.GetDs() == nil && d.NeedsDSChoice(c.GetNameServers().GetNames())
 }
 
-// FormerDSWarning returns the warning about names for which KeepsFormerDS is true, or "" if there
-// are none.
-func FormerDSWarning(names []string) string {
-	return either(len(names) == 0, "", fmt.Sprintf("All name servers of %s%s are replaced, but the DS records stay. "+
-		"Unless the new servers sign with the same keys, validating resolvers fail: replace the DS records too, or remove them (--ds '').",
-		strings.Join(names[:min(len(names), maxNamesInWarning)], ", "), either(len(names) > maxNamesInWarning, " and others", "")))
+// DSQuestion says why a choice about the DS records of these names is needed. The caller adds how it is made.
+func DSQuestion(names []string) string {
+	return fmt.Sprintf("this replaces all name servers of the signed %s %s%s. If the DS records stay and the new servers sign with other keys, "+
+		"or not at all, validating resolvers fail", either(len(names) == 1, "name", "names"),
+		strings.Join(names[:min(len(names), maxNamesInWarning)], ", "), either(len(names) > maxNamesInWarning, " and others", ""))
 }

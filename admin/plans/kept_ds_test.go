@@ -17,7 +17,6 @@ func TestKeepsFormerDS(t *testing.T) {
 	}{
 		"all servers":    {signed, &fsmpb.DomainServerSet{NameServers: servers("c.test")}, true},
 		"one stays":      {signed, &fsmpb.DomainServerSet{NameServers: servers("a.test", "c.test")}, false},
-		"no servers":     {signed, &fsmpb.DomainServerSet{NameServers: servers()}, false},
 		"the records go": {signed, &fsmpb.DomainServerSet{NameServers: servers("c.test"), Ds: &fsmpb.DelegationSignerSet{}}, false},
 		"unsigned":       {&registry.Domain{}, &fsmpb.DomainServerSet{NameServers: servers("c.test")}, false},
 		"another action": {signed, nil, false},

@@ -21418,7 +21418,9 @@ type PlanPreviewResponse struct {
 	// The registry.ApprovalGroups under which the changes come.
 	Groups []uint32 `protobuf:"varint,3,rep,packed,name=groups,proto3" json:"groups,omitempty"`
 	// Set if the actor of an undo also made changes shortly before its time.
-	Warning       string `protobuf:"bytes,4,opt,name=warning,proto3" json:"warning,omitempty"`
+	Warning string `protobuf:"bytes,4,opt,name=warning,proto3" json:"warning,omitempty"`
+	// The signed names whose name servers would all be replaced, while their DS records stay.
+	KeepsFormerDs []string `protobuf:"bytes,5,rep,name=keeps_former_ds,json=keepsFormerDs,proto3" json:"keeps_former_ds,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -21479,6 +21481,13 @@ func (x *PlanPreviewResponse) GetWarning() string {
 		return x.Warning
 	}
 	return ""
+}
+
+func (x *PlanPreviewResponse) GetKeepsFormerDs() []string {
+	if x != nil {
+		return x.KeepsFormerDs
+	}
+	return nil
 }
 
 // PlanRow is an object of a plan, with words for what changes and for each of the item's remarks.
@@ -25689,12 +25698,13 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\bfindings\x18\x06 \x03(\v2\".cadastre.fsm.v1.DelegationFindingR\bfindings\"_\n" +
 	"\x12PlanPreviewRequest\x123\n" +
 	"\x06action\x18\x01 \x01(\v2\x1b.cadastre.fsm.v1.PlanActionR\x06action\x12\x14\n" +
-	"\x05names\x18\x02 \x03(\tR\x05names\"\xae\x01\n" +
+	"\x05names\x18\x02 \x03(\tR\x05names\"\xd6\x01\n" +
 	"\x13PlanPreviewResponse\x123\n" +
 	"\x06action\x18\x01 \x01(\v2\x1b.cadastre.fsm.v1.PlanActionR\x06action\x120\n" +
 	"\x04rows\x18\x02 \x03(\v2\x1c.cadastre.cluster.v1.PlanRowR\x04rows\x12\x16\n" +
 	"\x06groups\x18\x03 \x03(\rR\x06groups\x12\x18\n" +
-	"\awarning\x18\x04 \x01(\tR\awarning\"\xa9\x01\n" +
+	"\awarning\x18\x04 \x01(\tR\awarning\x12&\n" +
+	"\x0fkeeps_former_ds\x18\x05 \x03(\tR\rkeepsFormerDs\"\xa9\x01\n" +
 	"\aPlanRow\x12-\n" +
 	"\x04item\x18\x01 \x01(\v2\x19.cadastre.fsm.v1.PlanItemR\x04item\x129\n" +
 	"\achanges\x18\x02 \x03(\v2\x1f.cadastre.cluster.v1.PlanChangeR\achanges\x12\x18\n" +

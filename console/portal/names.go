@@ -310,9 +310,14 @@ func (v *visit) requireUnlocked() error {
 // update sets one part of the domain in the URL path, such as orders.Servers, to want. It sends
 // nothing if the part would not change.
 func (v *visit) update(part int, want []string) error {
-	have := orders.PartsOf(v.domain)
 	parts := orders.PartsOf(v.domain)
 	parts[part] = want
+	return v.updateParts(parts)
+}
+
+// updateParts is update for all parts, in one command.
+func (v *visit) updateParts(parts orders.Parts) error {
+	have := orders.PartsOf(v.domain)
 	if have.Equal(parts) {
 		return nil
 	}

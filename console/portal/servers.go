@@ -37,10 +37,11 @@ func showServers(v *visit) (*page, error) {
 		}
 		return nil
 	})
-	return v.namePage("servers.title", section{Text: v.texts("servers.about"), Form: &form{Button: v.text("site.save"), Fields: []field{{
+	fields := append([]field{{
 		Name: "servers", Label: v.text("servers.label"), Hint: v.text("servers.hint", "name", string(v.domain.Name)),
 		Type: "textarea", IsName: true, Value: strings.Join(lines, "\n"),
-	}}}}), err
+	}}, v.dsChoiceFields()...)
+	return v.namePage("servers.title", section{Text: v.texts("servers.about"), Form: &form{Button: v.text("site.save"), Fields: fields}}), err
 }
 
 // parseServers reads names, each followed by its addresses.
@@ -129,6 +130,17 @@ func (v *visit) prepareHosts(servers []registry.HostAttribute) error {
 	return nil
 }
 
+// serverParts returns the name servers in the spelling of orders.Parts.
+func (v *visit) serverParts(servers []registry.HostAttribute) (parts []string) {
+	for _, s := range servers {
+		if !v.tld.Policy.HostAttributes {
+			s.Addresses = nil
+		}
+		parts = append(parts, orders.Server(s.Name, s.Addresses))
+	}
+	return parts
+}
+
 func setServers(v *visit) (*page, error) {
 	servers, err := v.parseServers()
 	if err != nil {
@@ -137,19 +149,18 @@ func setServers(v *visit) (*page, error) {
 	if err := v.requireUnlocked(); err != nil {
 		return nil, err
 	}
-	var want []string
-	for _, s := range servers {
-		if !v.tld.Policy.HostAttributes {
-			s.Addresses = nil
-		}
-		want = append(want, orders.Server(s.Name, s.Addresses))
+	want := v.serverParts(servers)
+	parts := orders.PartsOf(v.domain)
+	parts[orders.Servers] = want
+	if parts[orders.Signers], err = v.chosenSigners(want); err != nil {
+		return nil, err
 	}
 	if !v.tld.Policy.HostAttributes {
 		if err := v.prepareHosts(servers); err != nil {
 			return nil, err
 		}
 	}
-	if err := v.update(orders.Servers, want); err != nil {
+	if err := v.updateParts(parts); err != nil {
 		return nil, err
 	}
 	for _, name := range v.domain.NameServers {
@@ -161,14 +172,18 @@ func setServers(v *visit) (*page, error) {
 	return v.saved(), nil
 }
 
-func showSigners(v *visit) (*page, error) {
-	f := field{
-		Name: "records", Label: v.text("dnssec.ds"), Hint: v.text("dnssec.ds_hint"),
-		Type: "textarea", Value: strings.Join(orders.PartsOf(v.domain)[orders.Signers], "\n"),
-	}
+// signersField returns an empty field for the records that the TLD takes.
+func (v *visit) signersField() field {
+	f := field{Name: "records", Label: v.text("dnssec.ds"), Hint: v.text("dnssec.ds_hint"), Type: "textarea"}
 	if v.tld.Policy.KeyDataInterface {
 		f.Label, f.Hint = v.text("dnssec.keys"), v.text("dnssec.keys_hint")
 	}
+	return f
+}
+
+func showSigners(v *visit) (*page, error) {
+	f := v.signersField()
+	f.Value = strings.Join(orders.PartsOf(v.domain)[orders.Signers], "\n")
 	return v.namePage("dnssec.title",
 		section{Warning: v.text("dnssec.warning"), Text: v.texts("dnssec.about"), Form: &form{Button: v.text("site.save"), Fields: []field{f}}}), nil
 }

@@ -231,7 +231,7 @@ func (s *story) toggleByHand(d *object) {
 func (s *story) changeByHand() {
 	switch d := s.choose(domain, robbed); s.IntN(4) {
 	case 0:
-		s.byHand(d, "set", "--ns", strings.Join(s.honestServers(2), ","))
+		s.byHand(d, "set", "--ns", strings.Join(s.honestServers(2), ","), "--keep-ds")
 	case 1:
 		s.byHand(d, "set", "--ds", eppxml.FormatDS(&s.freshDS(actor{}).DS[0]))
 	case 2:

@@ -2,12 +2,13 @@ package objectcmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"cadastre/cluster/clusterpb"
+	"cadastre/admin/plans"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
@@ -90,6 +91,9 @@ func newDomainSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 one, such as --ds '', removes them. The registrant is a contact of the domain's registrar. Name
 servers outside the TLDs of this registry need no host object; it is created for you.
 
+To replace all name servers of a signed name, say what becomes of its DS records: --ds replaces them,
+--ds '' removes them, and --keep-ds keeps them for new servers that sign with the same keys.
+
 --price-class gives the name the present prices of its entry on the list of premium names, to which
 its registrar should have agreed; with '' it costs the usual prices. That also needs the role policy.`,
 		Example: "  cadastre domain set example.example --ns ns1.provider.net,ns2.provider.net --ds '' --reason 'court order'\n" +
@@ -98,6 +102,9 @@ its registrar should have agreed; with '' it costs the usual prices. That also n
 			changed := cmd.Flags().Changed
 			if !changed("registrant") && !changed("ns") && !changed("ds") && !changed("price-class") {
 				return &cli.UsageError{Reason: "give --registrant, --ns, --ds or --price-class"}
+			}
+			if why.keepsDS && (changed("ds") || !changed("ns")) {
+				return &cli.UsageError{Reason: "--keep-ds goes with --ns, and without --ds"}
 			}
 			return decide(a, cmd, flags, &why, args, func(name string) (*fsmpb.Command, string, error) {
 				c := &fsmpb.DomainServerSet{Name: name, Case: why.about()}
@@ -126,6 +133,7 @@ its registrar should have agreed; with '' it costs the usual prices. That also n
 	cmd.Flags().StringVar(&class, "price-class", "", "the class with which the name is on the list of premium names")
 	cmd.Flags().StringSliceVar(&servers, "ns", nil, "name servers, separated by commas")
 	cmd.Flags().StringArrayVar(&ds, "ds", nil, "DS record as "+cli.DSFormat+" (repeatable)")
+	cmd.Flags().BoolVar(&why.keepsDS, "keep-ds", false, "keep the DS records although all name servers are replaced")
 	why.register(cmd.Flags())
 	why.offerNames(a, cmd)
 	return cmd
@@ -232,7 +240,9 @@ func decide(
 	}
 	wanted.Reason = why.reason
 	return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-		warnOfFormerDS(ctx, a, client, wanted)
+		if err := requireDSChoice(ctx, client, why, wanted.GetDomainServerSet()); err != nil {
+			return err
+		}
 		result, err := client.Commit(ctx, wanted)
 		if err != nil {
 			return err
@@ -271,17 +281,19 @@ func decide(
 	})
 }
 
-// warnOfFormerDS handles a change that sets name servers but keeps the DS records. It previews the
-// change as a plan and prints the preview's warning. Errors are ignored, because the command itself
-// will report them.
-func warnOfFormerDS(ctx context.Context, a *cli.App, client *cli.Client, c *fsmpb.Command) {
-	set := c.GetDomainServerSet()
-	if set.GetNameServers() == nil || set.GetDs() != nil {
-		return
+// requireDSChoice refuses a change of one name that would keep its former DS records, unless that is asked for.
+func requireDSChoice(ctx context.Context, client *cli.Client, why *decision, set *fsmpb.DomainServerSet) error {
+	if why.keepsDS || set.GetNameServers() == nil || set.GetDs() != nil {
+		return nil
 	}
 	action := &fsmpb.PlanAction{Body: &fsmpb.PlanAction_DomainServerSet{DomainServerSet: &fsmpb.DomainServerSet{NameServers: set.GetNameServers()}}}
-	if preview, err := client.PlanPreview(ctx, &clusterpb.PlanPreviewRequest{Action: action, Names: []string{set.GetName()}}); err == nil &&
-		preview.GetWarning() != "" {
-		a.Printf("%s\n", preview.GetWarning())
+	preview, err := plans.NewPreview(ctx, client, action, []string{set.GetName()})
+	if err == nil {
+		return why.checkDSChoice(preview)
 	}
+	// The command itself says better why the caller may not send it, and it is older than plans.
+	if err = cli.UserError(err); errors.Is(err, registry.CodeAuthorization) || errors.Is(err, registry.CodeFeatureLevel) {
+		return nil
+	}
+	return err
 }

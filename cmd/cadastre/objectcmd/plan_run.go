@@ -31,6 +31,17 @@ type planning struct {
 	// again is a hint on how to repeat exactly this plan. It is set if the same command line would
 	// cover more changes when run later.
 	again string
+	// keepsDS is the flag --keep-ds of "domain set".
+	keepsDS bool
+}
+
+// checkDSChoice refuses a plan that would keep the former DS records of a name, unless that is asked for.
+func (p *planning) checkDSChoice(preview *plans.Preview) error {
+	if p.keepsDS || len(preview.KeepsFormerDS) == 0 {
+		return nil
+	}
+	return fmt.Errorf("nothing was changed: %s. Replace the records with --ds, remove them with --ds '', or keep them with --keep-ds",
+		plans.DSQuestion(preview.KeepsFormerDS))
 }
 
 func (p *planning) addFlags(cmd *cobra.Command) {
@@ -88,6 +99,9 @@ func (p *planning) run(ctx context.Context, a *cli.App, client *cli.Client, acti
 	preview, err := plans.NewPreview(ctx, client, action, names)
 	if err != nil {
 		return cli.UserError(err)
+	}
+	if err := p.checkDSChoice(preview); err != nil {
+		return err
 	}
 	counts := preview.Counts()
 	summary := fmt.Sprintf("Plan: %s.\nObjects: %s.", plans.ActionText(preview.Action), plans.CountsText(counts, registry.PlanDraft))
