@@ -143,7 +143,7 @@ func domainOf(tx *store.ReadTx, d *registry.Domain) Domain {
 		Registrant: string(d.Registrant), DNSSEC: orders.PartsOf(shown)[orders.Signers], RegistryLock: d.IsLocked(), Transfer: transferOf(d.Transfer),
 	}
 	if tld, found := tx.TLD(d.TLD); found {
-		out.FreeAt = timeText(disclose.FreeAt(tld, d))
+		out.FreeAt = timeText(disclose.FreeAt(tx, tld, d))
 	}
 	for _, contact := range d.Contacts {
 		out.Contacts = append(out.Contacts, DomainContact{Role: string(contact.Role), ID: contact.ID})

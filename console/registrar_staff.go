@@ -146,7 +146,7 @@ func registrarChange(req *request, r *registry.Registrar) (*change, error) {
 	fields := []field{
 		{Name: "state", Label: "State", Kind: fieldSelect, Value: r.State.String(), Options: []option{
 			{"active", "Active"}, {"testing", "Testing: uses only its test registry"},
-			{"suspended", "Suspended: reads, and changes nothing"}, {"disabled", "Disabled: cannot log in"},
+			{"suspended", "Suspended: only reads, and answers transfer requests"}, {"disabled", "Disabled: cannot log in"},
 		}},
 		{Name: "tld", Label: "Accredited for", Kind: fieldTicks, Options: tlds, Values: asTexts(r.TLDs)},
 		{Name: "thin-tld", Label: "Without contacts in", Kind: fieldTicks, Options: thin, Values: asTexts(r.ThinTLDs)},

@@ -74,6 +74,9 @@ func (f *forecast) addDomain(d *registry.Domain) {
 	if !d.PausedAt.IsZero() && (d.Phase != registry.PhaseNone || core.ExpiryOf(f.tx, tld, d).Action != core.ExpiryRenews) {
 		return // nothing ends while the lock lasts
 	}
+	if d.Phase == registry.PhaseRedemption && f.tx.AwaitsRegistrar(d) {
+		return // its redemption period does not end meanwhile
+	}
 	if slices.ContainsFunc(namestate.Of(f.tx, d), func(s namestate.State) bool { return s.IsLate }) {
 		return // the name waits from day to day, so no date is known
 	}
@@ -112,6 +115,9 @@ func (f *forecast) addExpiry(tld *registry.TLD, d *registry.Domain) {
 	case expiry.Action == core.ExpiryAwaitsStaff:
 		f.add(then.ExpiresAt, "Expires, and waits for staff, because it has no holder to ask for payment.")
 		return
+	case f.tx.AwaitsRegistrar(&then):
+		f.add(then.ExpiresAt, "Expires, and is kept while its registrar cannot renew it.")
+		return
 	case expiry.At.After(then.ExpiresAt) && d.ExpiryGraceEndsAt.IsZero():
 		f.add(then.ExpiresAt, "Expires, and can still be renewed.")
 	}
@@ -127,8 +133,8 @@ func (f *forecast) addRelease(tld *registry.TLD, d *registry.Domain) {
 		f.add(d.PhaseEndsAt, "Can no longer be restored.")
 	}
 	if len(f.cases) > 0 {
-		f.add(disclose.FreeAt(tld, d), "Becomes available, if its cases are closed by then.")
+		f.add(disclose.FreeAt(f.tx, tld, d), "Becomes available, if its cases are closed by then.")
 		return
 	}
-	f.add(disclose.FreeAt(tld, d), "Becomes available.")
+	f.add(disclose.FreeAt(f.tx, tld, d), "Becomes available.")
 }

@@ -132,7 +132,7 @@ func TestDisabledRegistrars(t *testing.T) {
 	h.login(t, registrarA, passwordA).want(codeOK, hostFrame("ns1.elsewhere.test"))
 }
 
-// TestSuspendedRegistrars: they may read and empty their queue, in sessions old and new.
+// TestSuspendedRegistrars: they may read, empty their queue and answer transfer requests, in sessions old and new.
 func TestSuspendedRegistrars(t *testing.T) {
 	h := newHarness(t, Limits{}, io.Discard)
 	a, b := h.login(t, registrarA, passwordA), h.login(t, registrarB, passwordB)
@@ -147,11 +147,11 @@ func TestSuspendedRegistrars(t *testing.T) {
 		c.want(codeOK, checkFrame("a.example"))
 		c.want(codeOK, eppxml.AppendCommand(nil, &eppxml.Command{Body: &eppxml.DomainInfo{Name: "alpha.example"}}))
 		c.want(codeAuthorization, hostFrame("ns1.elsewhere.test"))
-		c.want(codeAuthorization, transferFrame(eppxml.TransferReject, "", ""))
 		c.want(codeOKMessage, eppxml.AppendCommand(nil, &eppxml.Command{Body: &eppxml.Poll{Op: eppxml.PollRequest}}))
 	}
 	a.want(codeOK, eppxml.AppendCommand(nil, &eppxml.Command{Body: &eppxml.Poll{Op: eppxml.PollAck, MsgID: "1"}}))
 	a.want(codeOKNoMessages, eppxml.AppendCommand(nil, &eppxml.Command{Body: &eppxml.Poll{Op: eppxml.PollRequest}}))
+	a.want(codeOK, transferFrame(eppxml.TransferReject, "", ""))
 }
 
 func TestPasswordSetByStaffEndsSessions(t *testing.T) {

@@ -140,7 +140,7 @@ func transferAttempts() []attempt {
 	for _, op := range []struct {
 		name  string
 		right right
-	}{{"query", rightParty}, {"request", rightProves}, {"approve", rightSponsors}, {"reject", rightSponsors}, {"cancel", rightAsked}} {
+	}{{"query", rightParty}, {"request", rightProves}, {"approve", rightQueue}, {"reject", rightQueue}, {"cancel", rightAsked}} {
 		rows = append(rows,
 			attempt{"DomainTransfer", "a domain", op.right, domain(op.name, "plain.example")},
 			attempt{"DomainTransfer", "one that is asked for", op.right, domain(op.name, "asked.example")},

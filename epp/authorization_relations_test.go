@@ -50,7 +50,7 @@ func allCommandRelations() []commandRelations {
 	for _, op := range []struct {
 		name  string
 		right right
-	}{{"query", rightParty}, {"request", rightProves}, {"approve", rightSponsors}, {"reject", rightSponsors}, {"cancel", rightAsked}} {
+	}{{"query", rightParty}, {"request", rightProves}, {"approve", rightQueue}, {"reject", rightQueue}, {"cancel", rightAsked}} {
 		all = append(all,
 			commandRelations{"DomainTransfer", op.name, op.right, d, `<transfer op="` + op.name + `"><domain:transfer><domain:name>NAME</domain:name>AUTH</domain:transfer></transfer>`},
 			commandRelations{"ContactTransfer", op.name, op.right, c, `<transfer op="` + op.name + `"><contact:transfer><contact:id>NAME</contact:id>AUTH</contact:transfer></transfer>`})

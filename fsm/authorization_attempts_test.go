@@ -199,7 +199,7 @@ func transferAttempts() []attempt {
 	for _, answer := range []struct {
 		verb  string
 		right right
-	}{{"approve", rightSponsor}, {"reject", rightSponsor}, {"cancel", rightRequester}} {
+	}{{"approve", rightReader}, {"reject", rightReader}, {"cancel", rightRequester}} {
 		for _, object := range [][2]string{{"one that is asked for", "asked.example"}, {"a domain", "plain.example"}, {"a free name", "free.example"}} {
 			rows = append(rows, attempt{"domain_transfer_" + answer.verb, object[0], answer.right, `{"name": "` + object[1] + `"}`})
 		}

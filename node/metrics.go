@@ -53,6 +53,7 @@ type nodeCollector struct {
 	prober    *proberDescs
 	mail      *mailDescs
 	billing   *billingDescs
+	waits     *prometheus.Desc
 	surges    *surgeDescs
 	rehearsal *rehearsalDescs
 	work      *raftDescs
@@ -102,6 +103,7 @@ func newNodeCollector(n *node) *nodeCollector {
 		acme:               newACMEDescs(desc),
 		mail:               newMailDescs(desc),
 		billing:            newBillingDescs(desc),
+		waits:              newRegistrarWaitsDesc(desc),
 		surges:             newSurgeDescs(desc),
 		rehearsal:          newRehearsalDescs(desc),
 		failed:             desc("metrics_failed", "1 for each part of these metrics that is missing because of an error. The log has the error.", "part"),
@@ -167,6 +169,7 @@ func (c *nodeCollector) Collect(out chan<- prometheus.Metric) {
 	c.collectPart(out, "prober", func(out chan<- prometheus.Metric) { c.prober.collect(out, n) })
 	c.collectPart(out, "mail", func(out chan<- prometheus.Metric) { c.mail.collect(out, n) })
 	c.collectPart(out, "billing", func(out chan<- prometheus.Metric) { c.billing.collect(out, n) })
+	c.collectPart(out, "registrar_waits", func(out chan<- prometheus.Metric) { collectRegistrarWaits(out, c.waits, n) })
 	c.collectPart(out, "surges", func(out chan<- prometheus.Metric) { c.surges.collect(out, n) })
 	c.collectPart(out, "rehearsal", func(out chan<- prometheus.Metric) { c.rehearsal.collect(out, n) })
 	c.collectPart(out, "work", func(out chan<- prometheus.Metric) { c.work.collect(out, n) })

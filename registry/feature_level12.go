@@ -11,3 +11,10 @@ const LevelRightsOnPurpose uint32 = 12
 // LevelRestoredAccess lets a restore hold the earlier logins of staff and the disclosure grants, and
 // send registrations to manual review while it holds the periods.
 const LevelRestoredAccess uint32 = 12
+
+// LevelAwaitsRegistrar keeps a name from deletion by expiry, and from the end of its redemption period,
+// while its registrar cannot renew it and for a week afterwards.
+const LevelAwaitsRegistrar uint32 = 12
+
+// LevelSuspendedAnswers lets a suspended registrar approve and reject requests for transfers.
+const LevelSuspendedAnswers uint32 = 12

@@ -358,7 +358,7 @@ type RegistrarState uint8
 const (
 	RegistrarActive RegistrarState = 1
 	// RegistrarSuspended may log in, read, and poll and acknowledge messages, so that it goes
-	// on knowing how its objects stand, and may not change anything.
+	// on knowing how its objects stand, and may change nothing but answer transfer requests.
 	RegistrarSuspended RegistrarState = 2
 	// RegistrarDisabled may not even log in; its objects stay.
 	RegistrarDisabled RegistrarState = 3

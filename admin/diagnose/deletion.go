@@ -24,10 +24,11 @@ func deletionOf(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) *
 		if d.Phase != registry.PhaseRedemption && d.Phase != registry.PhasePendingDelete {
 			return nil
 		}
-		if at := policy.PurgeTime(tld, d); !at.IsZero() {
+		isKept := tx.AwaitsRegistrar(d)
+		if at := policy.PurgeTime(tld, d); !at.IsZero() && !isKept {
 			out.FreeAtMs = at.UnixMilli()
 		}
-		if out.Restorable = d.Phase == registry.PhaseRedemption; out.Restorable && d.PausedAt.IsZero() {
+		if out.Restorable = d.Phase == registry.PhaseRedemption; out.Restorable && d.PausedAt.IsZero() && !isKept {
 			out.RestorableUntilMs = d.PhaseEndsAt.UnixMilli()
 		}
 		readDeletion(tx, d.ROID, out)
@@ -98,7 +99,7 @@ func deletionText(d *clusterpb.DomainDeletion) string {
 func deadlines(d *clusterpb.DomainDeletion, isRegistered bool) (lines []string) {
 	switch until := d.GetRestorableUntilMs(); {
 	case d.GetRestorable() && until == 0:
-		lines = append(lines, "A lock has paused its redemption period.")
+		lines = append(lines, "Its redemption period does not end while it is locked, or while its registrar cannot restore it.")
 	case d.GetRestorable():
 		lines = append(lines, "Its registrar can restore it until "+timeText(until)+".")
 	case until > d.GetDeletedAtMs():
@@ -107,6 +108,8 @@ func deadlines(d *clusterpb.DomainDeletion, isRegistered bool) (lines []string) 
 	switch free := d.GetFreeAtMs(); {
 	case !isRegistered:
 		return append(lines, "It was purged on "+timeText(free)+", and can no longer be restored.")
+	case free == 0 && d.GetRestorable():
+		return append(lines, "Staff can restore it.")
 	case free == 0:
 		return append(lines, "Staff can restore it. It is not purged while it is locked.")
 	default:

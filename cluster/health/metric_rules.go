@@ -109,6 +109,11 @@ var metricRules = []metricRule{
 	{alert: "CadastreMonthlyReportsUnsent", urgency: Soon, series: []string{"cadastre_icann_reports_unsent"}, op: ">", limit: 0, hold: 6 * time.Hour,
 		about: "cluster", text: "monthly reports that ICANN has not accepted: {value}", command: "cadastre report send --tld TLD shows why"},
 
+	// Registrars.
+	{alert: "CadastreNamesAwaitRegistrar", urgency: Soon, series: []string{"cadastre_names_awaiting_registrar"}, by: []string{"registrar"}, op: ">", limit: 0,
+		about: "{registrar}", text: "names that have been kept for 30 days because it cannot renew them: {value}",
+		command: "let it renew them again, or run cadastre registrar move {registrar} --to REGISTRAR"},
+
 	// Billing.
 	{alert: "CadastreNamesWaitForBooks", urgency: Soon, series: []string{"cadastre_billing_names_waiting"},
 		by: []string{"needs"}, op: ">", limit: 0, about: "cluster",

@@ -636,6 +636,13 @@ groups:
           summary: "the deliveries of {{ $value }} webhooks of the staff fail"
           description: "Run `cadastre webhook list` to see which and why. No event is lost meanwhile. See docs/events.md, \"When deliveries fail\"."
 
+      - alert: CadastreNamesAwaitRegistrar
+        expr: max by (job, registrar) (cadastre_names_awaiting_registrar) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} names have been kept for 30 days because {{ $labels.registrar }} cannot renew them"
+          description: "They are kept, unpaid, until the registrar is active and accredited again, or `cadastre registrar move` gives them to another one. See docs/staff/registrars.md, \"Suspend a registrar\"."
+
       - alert: CadastreNamesWaitForBooks
         expr: max by (job, needs) (cadastre_billing_names_waiting) > 0
         labels: {severity: warning}

@@ -72,6 +72,11 @@ func (r *Context) requireActiveRegistrar(from Senders) error {
 	switch {
 	case registrar.State == registry.RegistrarActive, registrar.State == registry.RegistrarSuspended && from&FromSuspended != 0:
 		return nil
+	case registrar.State == registry.RegistrarSuspended && r.Has(registry.LevelSuspendedAnswers):
+		if from&answersTransfer != 0 {
+			return nil
+		}
+		return Refuse(registry.CodeAuthorization, "clID", string(r.RegistrarID()), "the registrar is suspended and may only read and answer transfer requests")
 	case registrar.State == registry.RegistrarTesting && from&fromRegistrar == 0: // its people set up their access
 		return nil
 	case registrar.State == registry.RegistrarTesting:

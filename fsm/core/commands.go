@@ -64,6 +64,9 @@ const (
 	FromPerson
 	// FromOffline: whoever restores or recovers the cluster from a data directory.
 	FromOffline
+	// answersTransfer: a suspended registrar too, from registry.LevelSuspendedAnswers on. Unlike
+	// FromSuspended, it does not pass a freeze.
+	answersTransfer
 
 	FromOperator = FromOperatorCall | viaExecute
 

@@ -47,12 +47,12 @@ var contactCommands = map[protoreflect.Name]Row{
 		Handler: Handle((*Checker).contactTransferRequest, (*Context).contactTransferRequest),
 	},
 	"contact_transfer_approve": {
-		Title: "Transfer approved", Since: 4, From: fromRegistrar, Traits: MayChangeSponsor,
+		Title: "Transfer approved", Since: 4, From: fromRegistrar | answersTransfer, Traits: MayChangeSponsor,
 		Target:  About(registry.KindContact, (*fsmpb.ContactTransferApprove).GetId),
 		Handler: Handle(CheckContactID, (*Context).contactTransferApprove),
 	},
 	"contact_transfer_reject": {
-		Title: "Transfer refused", Since: 4, From: fromRegistrar, Traits: MayChangeSponsor,
+		Title: "Transfer refused", Since: 4, From: fromRegistrar | answersTransfer, Traits: MayChangeSponsor,
 		Target:  About(registry.KindContact, (*fsmpb.ContactTransferReject).GetId),
 		Handler: Handle(CheckContactID, (*Context).contactTransferReject),
 	},

@@ -53,12 +53,12 @@ var domainCommands = map[protoreflect.Name]Row{
 		Handler: Handle((*Checker).domainTransferRequest, (*Context).domainTransferRequest),
 	},
 	"domain_transfer_approve": {
-		Title: "Transfer approved", Since: 4, From: fromRegistrar, Traits: MayChangeSponsor,
+		Title: "Transfer approved", Since: 4, From: fromRegistrar | answersTransfer, Traits: MayChangeSponsor,
 		Target:  About(registry.KindDomain, (*fsmpb.DomainTransferApprove).GetName),
 		Handler: Handle(checkName, (*Context).domainTransferApprove),
 	},
 	"domain_transfer_reject": {
-		Title: "Transfer refused", Since: 4, From: fromRegistrar, Traits: MayChangeSponsor,
+		Title: "Transfer refused", Since: 4, From: fromRegistrar | answersTransfer, Traits: MayChangeSponsor,
 		Target:  About(registry.KindDomain, (*fsmpb.DomainTransferReject).GetName),
 		Handler: Handle(checkName, (*Context).domainTransferReject),
 	},

@@ -101,6 +101,7 @@ func (r *Context) changeSponsor(
 	}
 	finish(&next)
 	mustTellLastDay := r.decideExpiryAgain(&next, at)
+	r.leaveWeekToRestore(old, &next, at)
 	r.touched(&next.Provenance, at)
 	r.putDomain(old, &next)
 	r.moveSubordinateHosts(&next, at)

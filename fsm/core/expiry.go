@@ -21,7 +21,8 @@ type ExpiryAction uint8
 // The actions.
 const (
 	// ExpiryDeletes happens whatever the statuses and the registrar's credit are. It is put off while a
-	// transfer is pending, a case locks the name, or a direct customer's payment may be under way.
+	// transfer is pending, a case locks the name, a direct customer's payment may be under way, or its
+	// registrar cannot renew it.
 	ExpiryDeletes ExpiryAction = iota
 	// ExpiryRenews adds a year.
 	ExpiryRenews
@@ -136,11 +137,14 @@ func (r *Context) beginExpiryGrace(d *registry.Domain, until time.Time) {
 	r.tellOfLastDay(&next)
 }
 
-// expire deletes a domain unless a subject keeps it. Below registry.LevelExpiryAwaitsTransfer that ends
-// its transfer, which has nothing left to transfer.
+// expire deletes a domain unless a subject keeps it, or it waits for its registrar. Below
+// registry.LevelExpiryAwaitsTransfer that ends its transfer, which has nothing left to transfer.
 func (r *Context) expire(tld *registry.TLD, d *registry.Domain, at time.Time) {
 	if keep := r.keepName(tld, d); keep != nil {
 		keep()
+		return
+	}
+	if r.keepForRegistrar(d) {
 		return
 	}
 	r.endName(tld, d, ending{at: at})

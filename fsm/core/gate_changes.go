@@ -36,6 +36,7 @@ func (r *Context) putDomainOn(on Occasion, old, next *registry.Domain) {
 	r.updateFailing(old, next)
 	r.countDeparture(old, next)
 	r.noteZoneMove(old, next)
+	r.endRegistrarWait(old, next)
 	r.domainChanged(old, next, on)
 	if r.Has(registry.LevelDerivedPublication) {
 		r.markChangedDomain(old, next)

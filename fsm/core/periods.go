@@ -17,7 +17,7 @@ import (
 // timeToRenew is how long a name can still be renewed after a transfer, or if its term ended
 // during a freeze or under a lock. After a freeze that was shorter than this, the name gets only the
 // length of the freeze.
-const timeToRenew = 7 * Day
+const timeToRenew = registry.TimeToRenew
 
 func Later(a, b time.Time) time.Time {
 	if a.After(b) {

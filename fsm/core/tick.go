@@ -117,6 +117,9 @@ func (r *Context) endRedemption(tld *registry.TLD, d *registry.Domain, at time.T
 		keep()
 		return
 	}
+	if r.keepForRegistrar(d) {
+		return
+	}
 	next := *d
 	next.Phase = registry.PhasePendingDelete
 	next.PhaseEndsAt = policy.PurgeAt(tld, policy.AddDays(at, tld.Policy.PendingDeleteDays))

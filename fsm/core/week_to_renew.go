@@ -128,7 +128,7 @@ func (r *Context) requireNotDue(tld *registry.TLD, d *registry.Domain) error {
 	if lastDay.IsZero() {
 		lastDay, _ = r.expiryGrace(tld, d, d.ExpiresAt, Later(d.ExpiresAt, d.PeriodsAsOf))
 	}
-	if lastDay.After(r.now) || r.StandsStill(AllPeriods|gracePeriods, d) {
+	if lastDay.After(r.now) || r.StandsStill(AllPeriods|gracePeriods, d) || r.tx.AwaitsRegistrar(d) {
 		return nil
 	}
 	return Refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingDelete),

@@ -110,5 +110,6 @@ func (m *Model) redeem(d *Domain, at time.Time) {
 	d.Statuses = with(d.Statuses, "pendingDelete")
 	d.Phase, d.Graces, d.DeletedByCommand, d.ExpiryGraceEndsAt = "redemption", nil, false, time.Time{}
 	d.DeletedByExpiry = false
+	d.HasWaited = false
 	d.PhaseEndsAt = at.Add(time.Duration(m.Policy.RedemptionDays) * 24 * time.Hour)
 }

@@ -236,6 +236,7 @@ func (m *Model) domainRenew(actor string, c *fsmpb.DomainRenew) registry.Code {
 	}
 	d.Phase = ""
 	d.PhaseEndsAt = time.Time{}
+	d.HasWaited = false
 	d.Statuses = without(d.Statuses, "pendingDelete")
 	before := d.ExpiresAt
 	d.ExpiresAt, d.ExpiryGraceEndsAt = expiry, time.Time{}

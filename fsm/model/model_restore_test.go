@@ -45,6 +45,7 @@ func (m *Model) restoreRequest(actor string, c *fsmpb.DomainRestoreRequest) regi
 	m.charge("restore", actor, d.Name, 0, m.PricesOf(d).RestoreMinor)
 	d.RestoreRenewMinor = m.PricesOf(d).RenewMinor
 	d.RestoreRenews = !d.ExpiresAt.After(m.Now)
+	d.HasWaited = false
 	d.RedemptionLeft = d.PhaseEndsAt.Sub(m.Now)
 	d.Phase, d.PhaseEndsAt = "pendingRestore", m.days(m.Policy.RestoreReportDays)
 	return registry.CodeOK

@@ -41,8 +41,9 @@ type Registrar struct {
 	BalanceMinor, CreditMinor int64
 	LowBalanceMinor           int64
 	Accredited                bool
-	Thin                      bool // under a TLD that leaves it to registrars
-	Suspended                 bool // it may only acknowledge messages
+	Thin                      bool      // under a TLD that leaves it to registrars
+	Suspended                 bool      // it may only acknowledge messages and answer transfer requests
+	BackAt                    time.Time // when it last became able to renew again
 	Queue                     []Message
 	Acknowledged              uint64 // how many messages are out of the queue
 	// Month is the month of the following: registrations, deletions in the add grace period,
@@ -108,6 +109,7 @@ type Domain struct {
 	PhaseEndsAt                     time.Time
 	ExpiryGraceEndsAt               time.Time     // of an expired name that can still be renewed
 	ExpiryWaits                     bool          // for the end of a transfer
+	HasWaited                       bool          // a deadline has passed while its sponsor could not renew it
 	WeekGivenFor                    time.Time     // the term in which a transfer has failed after the last day
 	WeekEndsAt                      time.Time     // a week after its last transfer ended
 	RedemptionLeft                  time.Duration // when the restore was requested
@@ -162,7 +164,7 @@ func (m *Model) apply(command *fsmpb.Command) registry.Code {
 		return m.operate(command)
 	case command.GetKeyrelayCreate() != nil && len(command.GetKeyrelayCreate().GetKeys()) == 0: // what is malformed is so whoever sends it
 		return registry.CodeParameterPolicy
-	case m.Registrars[actor] == nil, m.Registrars[actor].Suspended && command.GetPollAck() == nil && command.GetAuthInfoFailure() == nil:
+	case m.Registrars[actor] == nil, m.Registrars[actor].Suspended && !isOpenToSuspended(command):
 		return registry.CodeAuthorization
 	}
 	switch body := command.GetBody().(type) {

@@ -124,6 +124,9 @@ func (m *Model) happen(d *Domain) {
 		d.Phase, d.PhaseEndsAt = "redemption", at.Add(d.RedemptionLeft)
 		m.tell(d.Sponsor, "restore lapsed", d.Name, fmt.Sprintf("expires %s act %s", day(d.ExpiresAt), day(d.PhaseEndsAt)))
 	case d.Phase == "redemption":
+		if m.keepsForSponsor(d, &d.PhaseEndsAt) {
+			return
+		}
 		d.Phase, d.PhaseEndsAt = "pendingDelete", m.purgeAt(at.Add(time.Duration(m.Policy.PendingDeleteDays)*24*time.Hour))
 	case d.Phase == "pendingDelete":
 		m.purge(d, at)
@@ -147,6 +150,9 @@ func (m *Model) happen(d *Domain) {
 func (m *Model) expire(d *Domain, at time.Time) {
 	if d.Transfer.pending() { // it adds to the term; only if it fails is the name lost
 		d.ExpiryWaits = true
+		return
+	}
+	if m.keepsForSponsor(d, &d.ExpiryGraceEndsAt) {
 		return
 	}
 	m.redeem(d, at)

@@ -278,6 +278,7 @@ func (m *Model) leaveWeek(d *Domain, isExpired bool, at time.Time) {
 func (m *Model) arrive(d *Domain, at time.Time) {
 	isExpired := d.ExpiryWaits || !d.ExpiryGraceEndsAt.IsZero()
 	d.ExpiryWaits = false
+	d.HasWaited = false
 	d.WeekGivenFor = time.Time{}
 	d.WeekEndsAt = at.Add(week)
 	switch {

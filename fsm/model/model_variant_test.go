@@ -77,6 +77,9 @@ func (m *Model) shareRegistrant(d *Domain) registry.Code {
 func (m *Model) moveVariants(d *Domain, at time.Time) {
 	for _, v := range m.variants(d.Name) {
 		t := &Transfer{Requester: d.Sponsor, Losing: v.Sponsor, RequestedAt: d.Transfer.RequestedAt, ExpiresAt: v.ExpiresAt}
+		if v.Phase == "redemption" && m.Policy.RedemptionDays > 0 && !m.Registrars[v.Sponsor].mayRenew() && v.PhaseEndsAt.Before(at.Add(week)) {
+			v.PhaseEndsAt = at.Add(week)
+		}
 		v.Sponsor, v.Registrant, v.Secret, v.Orgs = d.Sponsor, cmp.Or(d.Registrant, v.Registrant), Secret{}, nil
 		for i, g := range v.Graces {
 			if g.Kind == "autoRenew" && g.EndsAt.After(at) {

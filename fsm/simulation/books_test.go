@@ -80,6 +80,8 @@ type books struct {
 	senders map[string]sender
 	// toldOfFailing is when the present sponsor last heard that a delegation keeps failing.
 	toldOfFailing map[registry.ROID]time.Time
+	// unableUntil is when a registrar last could not renew its names in a TLD.
+	unableUntil map[accreditation]time.Time
 	// openNotices is how many notices waited after the command before.
 	openNotices uint64
 	// houseRestored has the house registrars whose names came from a backup, and when last.
@@ -168,8 +170,8 @@ func newBooks() *books {
 		changes: map[registry.RegistrarID][]counted{}, secret: map[string]bool{}, senders: map[string]sender{},
 		changedAt: map[object]uint64{}, proposedAt: map[uint64]uint64{}, revokedAt: map[string]uint64{},
 		proposedFor: map[uint64]*state{}, toldOfFailing: map[registry.ROID]time.Time{},
-		controls: newControlBooks(),
-		dropped:  newDropBooks(), persons: map[person]*knownPerson{}, reporters: map[string]person{}, everNamed: map[registry.DomainName][]string{},
+		controls: newControlBooks(), unableUntil: map[accreditation]time.Time{},
+		dropped: newDropBooks(), persons: map[person]*knownPerson{}, reporters: map[string]person{}, everNamed: map[registry.DomainName][]string{},
 	}
 	for _, row := range generators() {
 		b.senders[row.verb] = row.from
@@ -206,6 +208,7 @@ func (b *books) require(e *event, holds bool, broken invariant, format string, a
 
 // judge holds what a command did against the books, and brings them up to date.
 func (b *books) judge(e *event) {
+	b.noteUnableRegistrars(e)
 	b.runPeriods(e)
 	b.enter(e)
 	b.rights(e)
@@ -254,6 +257,7 @@ func (b *books) judge(e *event) {
 	for _, t := range e.touched {
 		b.expiry(e, &t)
 		b.week(e, &t)
+		b.registrarWait(e, &t)
 		b.terms(e, &t)
 		if t.next == nil {
 			delete(b.names, t.old.ROID)

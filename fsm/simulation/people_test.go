@@ -82,6 +82,8 @@ func (b *books) rightsOfRegistrar(e *event, from sender) {
 	}
 	state := e.was.registrar(e.by).State
 	isForSuspended := slices.Contains([]string{"poll_ack", "auth_info_failure", "login_end", "passkey_add", "api_token_revoke", "person_remove", "webhook_remove", "webhook_test"}, e.does)
+	isAnswer := slices.Contains([]string{"domain_transfer_approve", "domain_transfer_reject", "contact_transfer_approve", "contact_transfer_reject"}, e.does)
+	isForSuspended = isForSuspended || (isAnswer && e.tx.FeatureLevel() >= registry.LevelSuspendedAnswers)
 	isSettingUp := state == registry.RegistrarTesting && from.kind != fsmpb.ActorKind_ACTOR_KIND_REGISTRAR && e.does != "domain_unlock"
 	b.require(e, state == registry.RegistrarActive || (state == registry.RegistrarSuspended && isForSuspended) || isSettingUp, rights, "%s is %v", e.by, state)
 	name := e.executed.GetActor().GetPerson()

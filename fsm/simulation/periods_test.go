@@ -50,6 +50,9 @@ func (b *books) runPeriods(e *event) {
 			p := &r.periods[kind]
 			if p.runs && (kind == toRenew || kind == toRestore) {
 				p.noteRequests(e, d)
+				if unable := b.lastUnable(e, d); !unable.IsZero() { // the week begins with the next daily look
+					p.most = max(p.most, unable.Add(day).Sub(e.was.now))
+				}
 			}
 			if !p.runs || e.was.isTimeStopped(d.TLD) {
 				continue
@@ -109,6 +112,9 @@ func (b *books) periods(e *event, t *touch) {
 	if allowed("standstill after a waiting expiry", t.old != nil && t.old.ExpiryWaits && !d.ExpiryWaits && standsStill) || isFirstFailure || isAfterMove ||
 		allowed("renewed name is billed anew", t.effects.has(term) && e.is.isHouse(d.Sponsor) && policy.DirectEnabled) {
 		r.periods[toRenew].most = max(0, r.periods[toRenew].most)
+	}
+	if t.effects.has(sponsor) && !b.lastUnable(e, t.old).IsZero() {
+		r.periods[toRestore].most = max(0, r.periods[toRestore].most)
 	}
 	b.follow(e, t, toRenew, !d.ExpiryGraceEndsAt.IsZero(), e.verb == "tick" && t.effects.has(ends) && !isDeletedUnverified(e, t.old), func() (time.Time, uint32) {
 		return d.ExpiryGraceEndsAt, 0

@@ -32,6 +32,7 @@ func (c *checker) objects() {
 	}
 	o.registrarRecords()
 	o.domains()
+	o.registrarWaits()
 	c.tx.EachHost(func(h *registry.Host) bool { o.host(h); return c.next() })
 	c.tx.EachContactFrom("", "", func(contact *registry.Contact) bool { o.contact(contact); return c.next() })
 	c.tx.EachOrgAfter("", func(org *registry.Org) bool { o.org(org); return c.next() })

@@ -97,16 +97,16 @@ func DomainOf(tx *store.ReadTx, name registry.DomainName, to Audience) (*Domain,
 	if !policy.IsThin(tld, registrar) {
 		out.addContacts(tx, d, &tld.Policy.RDDS, to)
 	}
-	out.FreeAt = FreeAt(tld, d)
+	out.FreeAt = FreeAt(tx, tld, d)
 	return out, true
 }
 
-// FreeAt returns when others can have the name of a deleted domain if nobody restores it, zero if it is not deleted or a lock
-// keeps it.
-func FreeAt(tld *registry.TLD, d *registry.Domain) time.Time {
+// FreeAt returns when others can have the name of a deleted domain if nobody restores it, zero if it is not deleted, a lock
+// keeps it, or it waits for its registrar.
+func FreeAt(tx *store.ReadTx, tld *registry.TLD, d *registry.Domain) time.Time {
 	at := policy.PurgeTime(tld, d)
-	if at.IsZero() {
-		return at
+	if at.IsZero() || tx.AwaitsRegistrar(d) {
+		return time.Time{}
 	}
 	return policy.AddDays(at, tld.Policy.AuctionDays)
 }

@@ -75,7 +75,7 @@ func Present(tx *store.ReadTx, kind registry.ObjectKind, key string, look Look, 
 			f.domain(domain)
 			f.add("cases", strings.Join(cases, " "))
 			if tld, ok := tx.TLD(domain.TLD); ok {
-				f.time("free_at", disclose.FreeAt(tld, domain))
+				f.time("free_at", disclose.FreeAt(tx, tld, domain))
 			}
 		}
 	case registry.KindHost:

@@ -84,8 +84,9 @@ func actionBy(tx *store.ReadTx, tld *registry.TLD, d *registry.Domain, end time.
 		}
 	}
 	runs := d.PausedAt.IsZero()
-	consider(runs, "purge", policy.PurgeTime(tld, d))
-	consider(runs && d.Phase == registry.PhaseRedemption, "end_redemption", d.PhaseEndsAt)
+	canBeLost := runs && !tx.AwaitsRegistrar(d)
+	consider(canBeLost, "purge", policy.PurgeTime(tld, d))
+	consider(canBeLost && d.Phase == registry.PhaseRedemption, "end_redemption", d.PhaseEndsAt)
 	consider(runs && d.Phase == registry.PhasePendingRestore, "end_restore", d.PhaseEndsAt)
 	if d.Phase != registry.PhaseNone {
 		return action, at
@@ -94,7 +95,7 @@ func actionBy(tx *store.ReadTx, tld *registry.TLD, d *registry.Domain, end time.
 		consider(d.Pending == nil, "transfer", d.Transfer.ActAt)
 	} else {
 		expiry := core.ExpiryOf(tx, tld, d)
-		consider(runs && expiry.Action == core.ExpiryDeletes, "delete", expiry.At)
+		consider(canBeLost && expiry.Action == core.ExpiryDeletes, "delete", expiry.At)
 	}
 	if v := d.Verification; !v.DueAt().IsZero() {
 		consider(!d.IsLocked(), "delete", v.DeleteAt)

@@ -144,7 +144,7 @@ func eachDelegatedTo(tx *store.ReadTx, server registry.DomainName, after string,
 func domainCells(tx *store.ReadTx, d *registry.Domain, statuses []string) []string {
 	freeAt := ""
 	if tld, found := tx.TLD(d.TLD); found {
-		freeAt = formatTime(disclose.FreeAt(tld, d))
+		freeAt = formatTime(disclose.FreeAt(tx, tld, d))
 	}
 	d = d.Shown()
 	cells := commonCells(&d.Provenance, string(d.Name), statuses, 4)

@@ -73,6 +73,8 @@ func InZone(tx *store.ReadTx, d *registry.Domain, zone *time.Location) (all []St
 	switch {
 	case IsExpired(d) && house.AwaitsHolder(tx, d):
 		add(Expired, "Expired; kept until staff give it a holder, renew it or delete it")
+	case IsExpired(d) && tx.AwaitsRegistrar(d):
+		add(Expired, "Expired; kept while its registrar cannot renew it")
 	case IsExpired(d):
 		all = append(all, withLastDay(tx, d, zone, State{Kind: Expired, ForStaff: "Expired"}, "renewed"))
 	case !d.HasNameServers():
@@ -115,6 +117,8 @@ func deletion(tx *store.ReadTx, d *registry.Domain, zone *time.Location) State {
 	case !d.PausedAt.IsZero():
 		s.ForStaff = "Deleted; kept while it is locked"
 		s.IsLate = d.Phase == registry.PhaseRedemption && hasPassed(tx, d, house.LastDay(tx, d))
+	case tx.AwaitsRegistrar(d):
+		s.ForStaff = "Deleted; kept while its registrar cannot restore it"
 	case d.Phase == registry.PhaseRedemption:
 		s = withLastDay(tx, d, zone, State{Kind: Restorable, ForStaff: "Deleted"}, "restored")
 	case d.Phase == registry.PhasePendingRestore:

@@ -28,6 +28,8 @@ type Releases interface {
 	HadAuction(tld registry.DomainName) bool
 	IsPurgeOrdered(d *registry.Domain) bool
 	PostponedPhaseEnd(d *registry.Domain) (time.Time, bool)
+	AwaitsRegistrar(d *registry.Domain) bool
+	WeekAfterReturn(d *registry.Domain) time.Time
 }
 
 // Clock is registry time, which stands still for a frozen TLD; *store.ReadTx implements it.
@@ -55,9 +57,10 @@ func PurgeTime(tld *registry.TLD, d *registry.Domain) time.Time {
 
 // ScheduledPurge is like PurgeTime, but includes the freezes that ticks have not yet written into
 // the domain, in the way that the ticks will write them. A freeze that is still in force counts up
-// to now. The result is zero for an ordered purge, which has no announced time.
+// to now. The result is zero for an ordered purge, which has no announced time, and for a name that
+// waits for its registrar.
 func ScheduledPurge(names Names, tld *registry.TLD, d *registry.Domain) time.Time {
-	if d.Phase == registry.PhaseNone || names.IsPurgeOrdered(d) {
+	if d.Phase == registry.PhaseNone || names.IsPurgeOrdered(d) || names.AwaitsRegistrar(d) {
 		return time.Time{}
 	}
 	end, wasFrozen := names.PostponedPhaseEnd(d)
@@ -70,7 +73,7 @@ func ScheduledPurge(names Names, tld *registry.TLD, d *registry.Domain) time.Tim
 		end = PurgeAt(tld, end)
 	}
 	postponed := *d
-	postponed.PhaseEndsAt = end
+	postponed.PhaseEndsAt = later(end, names.WeekAfterReturn(d))
 	return PurgeTime(tld, &postponed)
 }
 

@@ -9,15 +9,16 @@ import (
 
 // mereNotes are the kinds of tasks that stand for no work, each with what it notes.
 var mereNotes = map[string]string{
-	"TaskHostsWait":    "hosts lie below a name that is not registered",
-	"TaskHostsRenamed": "how many domains renames of hosts have rewritten just now",
-	"TaskNoHolder":     "a name of the house registrar has no holder to ask",
-	"TaskUnreleased":   "a ledger row that the repair has yet to match",
-	"taskKeptHistory":  "a case keeps the old versions of a contact, at which the retention job looks each day",
-	"taskRemovedTLD":   "the ROID of a TLD that is gone",
-	"taskFrozenChange": "when a name of a frozen TLD last changed",
-	"taskOrderedPurge": "a domain is purged without waiting for its periods",
-	"taskHadAuction":   "a TLD has held a name for an auction",
+	"TaskAwaitsRegistrar": "a name has outlasted a deadline because its registrar cannot renew it",
+	"TaskHostsWait":       "hosts lie below a name that is not registered",
+	"TaskHostsRenamed":    "how many domains renames of hosts have rewritten just now",
+	"TaskNoHolder":        "a name of the house registrar has no holder to ask",
+	"TaskUnreleased":      "a ledger row that the repair has yet to match",
+	"taskKeptHistory":     "a case keeps the old versions of a contact, at which the retention job looks each day",
+	"taskRemovedTLD":      "the ROID of a TLD that is gone",
+	"taskFrozenChange":    "when a name of a frozen TLD last changed",
+	"taskOrderedPurge":    "a domain is purged without waiting for its periods",
+	"taskHadAuction":      "a TLD has held a name for an auction",
 }
 
 // TestEveryTaskBelongsToAJob fails for a kind of task that could be stored and then never be done.

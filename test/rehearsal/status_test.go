@@ -53,6 +53,17 @@ func TestStoryZoneGoesDark(t *testing.T) {
 	}
 }
 
+func TestStoryNamesWaitForASuspendedRegistrar(t *testing.T) {
+	t.Parallel()
+	noRenewal := func(p *registry.TLDPolicy) { p.AutoRenew, p.ExpiryGraceDays = false, 0 }
+	report := newWorld(t, setup{names: 2, policy: noRenewal}).rehearse(rehearsal.Job{Days: 45}, "+1d registrar set acme --state suspended", nil)
+	// The names expire on 11 March.
+	requireFindings(t, report, "2027-04-10 status acme")
+	if z := report.Zone("example"); z.NamesAtEnd() != 2 || !strings.Contains(report.Findings[0].Fix, "registrar move acme") {
+		t.Errorf("the names are %v, and the findings %+v", z.Names, report.Findings)
+	}
+}
+
 // TestFindingOfAMetric has a finding that the rehearsal's own code does not know.
 func TestFindingOfAMetric(t *testing.T) {
 	t.Parallel()

@@ -76,7 +76,7 @@ func newRegistrarSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	f.StringVar(&change.email, "email", "", "e-mail address")
 	f.StringVar(&change.url, "url", "", "web address")
 	f.Uint32Var(&change.ianaID, "iana-id", 0, "number in IANA's registrar list")
-	f.StringVar(&change.state, "state", "", "active; testing: may use only its test registry; suspended: may read and poll but change nothing; or disabled: may not log in")
+	f.StringVar(&change.state, "state", "", "active; testing: may use only its test registry; suspended: may only read, poll and answer transfer requests; or disabled: may not log in")
 	f.BoolVar(&change.password, "password", false, "ask for a new EPP password")
 	f.StringVar(&change.passwordFile, "password-file", "", "file whose first line is the new EPP password")
 	f.StringSliceVar(&change.addCerts, "add-epp-cert", nil, "EPP client certificate to add, PEM (repeatable)")
