@@ -26,6 +26,9 @@ type name struct {
 	deletedAt time.Time
 	// graceFrom is the time before which a hold lets no grace period after expiry begin.
 	graceFrom time.Time
+	// keptUntil is the end of the week after its registrar's suspension. delay is the most that suspensions add to its periods.
+	keptUntil time.Time
+	delay     time.Duration
 	// transfersAt is the time at which a pending transfer ends by itself, or zero. reserved is its price.
 	transfersAt time.Time
 	reserved    amount
@@ -87,13 +90,13 @@ func (n name) deadline(text string) time.Time {
 	case !n.transfersAt.IsZero():
 		return n.transfersAt
 	case !n.deletedAt.IsZero():
-		return n.deletedAt.Add(redemption + pendingDelete)
+		return n.afterSuspension(n.deletedAt.Add(redemption)).Add(pendingDelete)
 	case n.renewsByItself(text):
 		return n.paidUntil
 	case n.graceFrom.After(n.paidUntil):
-		return n.graceFrom.Add(expiryGrace)
+		return n.afterSuspension(n.graceFrom.Add(expiryGrace))
 	}
-	return n.paidUntil.Add(expiryGrace)
+	return n.afterSuspension(n.paidUntil.Add(expiryGrace))
 }
 
 // latestDeadline returns when time must have acted on the name. A direct customer's name waits for the books
@@ -101,6 +104,9 @@ func (n name) deadline(text string) time.Time {
 func (n name) latestDeadline(text string) time.Time {
 	if n.sponsor == house {
 		return n.deadline(text).Add(4 * longestStep * day)
+	}
+	if n.transfersAt.IsZero() && (!n.deletedAt.IsZero() || !n.renewsByItself(text)) {
+		return n.deadline(text).Add(n.delay)
 	}
 	return n.deadline(text)
 }

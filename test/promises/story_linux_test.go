@@ -178,7 +178,7 @@ func (s *story) missingEvents() []string {
 	once := []string{"restores the registry", "renews by itself", "expires", "becomes free", "sells"}
 	afterUpgrade := []string{
 		"races", "trespasses", "closes a month", "erases", "fault", "undoes", "rolls a key", "takes over", "transfers by itself",
-		"loses the secondary", "loses the quorum",
+		"loses the secondary", "loses the quorum", "suspends",
 	}
 	return slices.Concat(slices.DeleteFunc(once, func(event string) bool { return s.counts[event] > 0 }), slices.DeleteFunc(afterUpgrade, s.hasHadSinceUpgrade))
 }
@@ -199,7 +199,11 @@ func (s *story) step() {
 	advancesLater := fault.isDown && s.chance(50)
 	var undo order
 	if !advancesLater {
-		s.advance()
+		if s.countsAtUpgrade != nil && s.isTimeFor("suspends", 15) {
+			s.advanceSuspended()
+		} else {
+			s.advance()
+		}
 		if s.isTimeFor("undoes", 20) {
 			undo = s.steal()
 		}

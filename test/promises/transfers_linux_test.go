@@ -38,6 +38,7 @@ func (s *story) reject(text string, n name) order {
 
 func (n name) transferred() name {
 	n.sponsor, n.paidUntil, n.transfersAt, n.reserved = otherThan(n.sponsor), addYears(n.paidUntil, 1), time.Time{}, 0
+	n.keptUntil = time.Time{}
 	return n
 }
 
