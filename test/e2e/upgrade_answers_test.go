@@ -159,6 +159,9 @@ func (k keptAnswers) compare(t *testing.T, n *keptNode, m *upgradeManifest, r ro
 		if n.backup != "" && strings.HasPrefix(kept.Question, "zone export ") {
 			acceptLaterSerial(want[0].([]any), got.([]any))
 		}
+		if n.backup != "" && kept.Question == "ROWS logins" {
+			want[0] = withoutSessionsOfStaff(want[0].([]any))
+		}
 		if n.backup != "" {
 			acceptLaterUpdates(kept.Question, want[0].([]any), got.([]any))
 		}
@@ -180,6 +183,20 @@ func endSellersRequest(kept []any) {
 			request["items"].([]any)[0].(map[string]any)["state"] = "void"
 		}
 	}
+}
+
+// withoutSessionsOfStaff corrects kept logins for level 12, at which a restore ends these sessions.
+func withoutSessionsOfStaff(kept []any) (rest []any) {
+	for _, item := range kept {
+		if row := item.(map[string]any); row["Registrar"] == "" && row["Sessions"] != nil {
+			row["Sessions"] = nil
+			if row["APITokens"] == nil && row["Passkeys"] == nil && row["Invitation"] == nil && row["IsRevoked"] != true {
+				continue
+			}
+		}
+		rest = append(rest, item)
+	}
+	return rest
 }
 
 // acceptLaterSerial gives both SOA records of a restored zone the kept serial if theirs is a later one.
