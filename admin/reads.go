@@ -49,7 +49,13 @@ func (s *Service) ListTLDs(ctx context.Context, _ *clusterpb.ListTLDsRequest) (*
 			if own := cluster.CallerTLDs(ctx); len(own) > 0 && !slices.Contains(own, tld.Name) {
 				continue
 			}
-			out.Tlds = append(out.Tlds, tldMessage(tld))
+			listed := tldMessage(tld)
+			for _, freeze := range tx.Freezes() {
+				if freeze.TLD == tld.Name && freeze.Until.IsZero() {
+					listed.FrozenSinceMs = cluster.UnixMilli(freeze.From)
+				}
+			}
+			out.Tlds = append(out.Tlds, listed)
 		}
 		return nil
 	})

@@ -67,7 +67,7 @@ func steerRehearsal(req *request) error {
 	}
 	text := req.value("toml")
 	if text != "" {
-		if _, err := readPolicyDocument([]byte(text)); err != nil {
+		if _, err := decodePolicyDocument([]byte(text)); err != nil {
 			return err
 		}
 	}

@@ -76,35 +76,66 @@ func changePolicyDocument(req *request) (*change, error) {
 	}
 	h := head{Title: "Edit the policy of " + string(tld.Name), Crumbs: tldCrumbs(tld), Subtitle: "Nothing changes before you have seen the difference."}
 	return &change{Head: h, Back: tldPath(tld), Subject: tld.ROID, Fields: []field{text}, Plan: func() (*plan, error) {
-		next, err := readPolicyDocument([]byte(req.value("toml") + "\n"))
+		file, err := decodePolicyDocument([]byte(req.value("toml") + "\n"))
 		if err != nil {
 			return nil, err
 		}
-		if next.Name != tld.Name {
-			return nil, invalid("toml", "The document is for "+string(next.Name)+", not for "+string(tld.Name))
+		if file.TLD != tld.Name {
+			return nil, invalid("toml", "The document is for "+string(file.TLD)+", not for "+string(tld.Name))
+		}
+		next, err := req.policyOf(file, tld)
+		if err != nil {
+			return nil, err
 		}
 		return req.planPolicy(tld, next)
 	}}, nil
 }
 
-func readPolicyDocument(text []byte) (*registry.TLD, error) {
+func decodePolicyDocument(text []byte) (*document.File, error) {
 	if len(text) > document.MaxBytes {
 		return nil, invalid("toml", "A policy has at most a megabyte. Load long lists of labels as premium or reserved names")
 	}
-	tld, err := document.Read(bytes.NewReader(text), "the policy")
+	file, err := document.Decode(bytes.NewReader(text), "the policy")
+	if err != nil {
+		return nil, invalid("toml", err.Error())
+	}
+	return file, nil
+}
+
+// policyOf returns the policy that a document stands for. inForce is nil for a new TLD.
+func (req *request) policyOf(file *document.File, inForce *registry.TLD) (*registry.TLD, error) {
+	parent, err := req.parentOf(file.TLD)
+	if err != nil {
+		return nil, err
+	}
+	tld, err := file.Policy(inForce, parent)
 	if err != nil {
 		return nil, invalid("toml", err.Error())
 	}
 	return tld, nil
 }
 
+// parentOf returns the TLD directly above a name, or nil.
+func (req *request) parentOf(name registry.DomainName) (parent *registry.TLD, err error) {
+	err = req.view(func(tx *store.ReadTx) error {
+		parent, _ = tx.TLD(name.Parent())
+		return nil
+	})
+	return parent, err
+}
+
 // planPolicy returns the plan that replaces the policy old with next. old is nil for a new TLD.
 func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 	policy.FillLeftOut(old, next)
 	var warnings []string
+	var rules registry.ApprovalRules
 	err := req.view(func(tx *store.ReadTx) error {
+		rules = tx.ApprovalRules()
 		if old == nil {
 			warnings = policy.FitNewTLD(next, tx.FeatureLevel())
+		}
+		if parent, found := tx.TLD(next.Name.Parent()); found && old == nil {
+			warnings = append(warnings, policy.SecondLevelWarnings(parent, next)...)
 		}
 		warnings = append(warnings, core.ServerWarnings(tx, next.Name, core.ServersOf(&next.Policy))...)
 		return nil
@@ -127,6 +158,11 @@ func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 	}
 	if err := req.offerRehearsal(p, next); err != nil {
 		return nil, err
+	}
+	if old == nil {
+		if err := req.copyReservedNames(p, next.Name, rules.Asks(registry.ApproveTLD)); err != nil {
+			return nil, err
+		}
 	}
 	if old != nil && listing.HasNewRules(&old.Policy, &next.Policy) {
 		p.Warnings = append(p.Warnings, req.describeMisfits(put)...)
@@ -184,7 +220,11 @@ func addTLD(req *request) (*change, error) {
 
 func (req *request) parseTLD() (*registry.TLD, error) {
 	if text := req.file("toml"); len(text) > 0 {
-		return readPolicyDocument(text)
+		file, err := decodePolicyDocument(text)
+		if err != nil {
+			return nil, err
+		}
+		return req.policyOf(file, nil)
 	}
 	name, err := registry.ParseTypedName(strings.TrimPrefix(req.value("name"), "."))
 	if err != nil {
@@ -209,8 +249,16 @@ func (req *request) parseTLD() (*registry.TLD, error) {
 	if len(servers) == 0 {
 		return nil, invalid("servers", "A TLD has at least one name server")
 	}
+	base := document.Default(name, servers)
+	parent, err := req.parentOf(name)
+	if err != nil {
+		return nil, err
+	}
+	if parent != nil {
+		document.ProtectLevel(base, parent)
+	}
 	price := req.value("create_price")
-	tld, err := document.WithEntries(document.Default(name, servers),
+	tld, err := document.WithEntries(base,
 		map[string]string{"currency": req.value("currency"), "create_price": price, "renew_price": price, "transfer_price": price})
 	if err != nil {
 		return nil, markInvalidSetting(err)

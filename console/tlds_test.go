@@ -98,6 +98,19 @@ func testSecondLevels(t *testing.T, s *site) {
 	preview("renew_price", "17.00").submit("Change 1 setting", "reason", "only the TLD").has("The policy of example is in force")
 	preview("restore_price", "71.00").submit("Change 1 setting", "reason", "both", "_tick", "second-levels").has("The policies of example, co.example are in force")
 	c.get("/tlds/co.example/toml").has("71.00").lacks("17.00")
+
+	move := func(from, to string) *page {
+		text := strings.ReplaceAll(c.get("/tlds/example/toml?file=1").Body, "\nname = '"+from, "\nname = '"+to)
+		return c.get("/tlds/example/toml/change").submit(showChanges, "toml", text).has("The new name servers also hold for co.example")
+	}
+	move("a.nic.example", "x.nic.example").submit("Change 1 setting", "reason", "a new host").has("The policies of example, co.example are in force")
+	move("x.nic.example", "y.nic.example").submit("Change 1 setting", "reason", "only the TLD", "_tick", "keep-servers").has("The policy of example is in force")
+	c.get("/tlds/co.example/toml").has("x.nic.example").lacks("y.nic.example")
+
+	s.run(t, "reserved", "load", "--tld", "example", "--class", "blocked", "-f", fileWith(t, "blocked.txt", "police\n"))
+	c.get("/tlds/-/new").submit(showChanges, "name", "gov.example", "servers", "ns.hoster.invalid").has("copy of the loaded list").
+		submit("Add gov.example", "reason", "for the state")
+	c.get("/tlds/gov.example/reserved").has("police", "Blocked")
 }
 
 func testPolicyPages(t *testing.T, s *site) {

@@ -38,6 +38,7 @@ func keyAttempts() []attempt {
 		{"zone_key_ds_seen", "a key that stands by", rightAutomatic, `{"tld": "example", "id": "` + standbyKey + `"}`},
 		{"zone_ds_missing", "a key that signs", rightSystem, `{"tld": "example", "id": "` + activeKey + `"}`},
 		{"zone_ds_missing", "a zone", rightSystem, `{"tld": "example"}`},
+		{"zone_ds_ttl_seen", "a zone", rightSystem, `{"tld": "example", "ttl_seconds": 172800}`},
 		{"zone_walked", "a zone whose parent is watched", rightSystem, `{"tld": "watched"}`},
 		{"zone_walked", "another zone", rightSystem, `{"tld": "example"}`},
 		{"zone_key_ds_removed", "a spare key", rightOperator, `{"tld": "example", "id": "` + spareKey + `"}`},

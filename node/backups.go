@@ -55,7 +55,7 @@ type BackupConfig struct {
 	Interval    Duration `toml:"interval,omitempty" zero:"5m" range:"100ms to 15m" doc:"A voter sends its changes at this interval."`
 	Retain      Duration `toml:"retain,omitempty" zero:"336h" range:"at least ten intervals" doc:"Copies stay in the destination for at least this long, and so does erased data. It must not be shorter than the storage's lock."`
 
-	DestinationRemoved bool `toml:"destination_removed,omitempty" reload:"yes" doc:"If true, you have removed the destination on purpose. Otherwise status warns while no voter of a registry that had one sends backups."`
+	DestinationRemoved bool `toml:"destination_removed,omitempty" reload:"yes" doc:"If true, there is no destination on purpose, and you take the backups off the machines yourself. Otherwise status warns while no voter sends backups."`
 }
 
 func (c *BackupConfig) validate() error {

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"sync"
@@ -24,8 +23,7 @@ import (
 )
 
 // These are names in the data directory. unsentDirName holds the copy that is being sent, and
-// drillFileName records the last drill. That file exists on every node that has ever had a backup
-// destination.
+// drillFileName records the last drill.
 const (
 	unsentDirName = "unsent"
 	drillFileName = "drill.json"
@@ -58,21 +56,13 @@ func (n *node) newOffsite() *offsiteBackups {
 	if err := errors.Join(n.store.UnsentLog().Discard(), os.RemoveAll(spoolDir)); err != nil {
 		n.logger.Warn("an unsent backup could not be removed", "error", err)
 	}
-	drillFile := filepath.Join(n.cfg.DataDir, drillFileName)
-	content, err := os.ReadFile(drillFile)
-	isNew := errors.Is(err, fs.ErrNotExist)
-	n.hasHadDestination = !isNew || n.cfg.Backup.Destination != ""
 	if n.cfg.Backup.Destination == "" {
 		return nil
 	}
-	o := &offsiteBackups{cfg: n.cfg.Backup, creds: n.creds, drillFile: drillFile}
-	o.storage, _ = o.cfg.storage()        // each attempt to send reports the error
-	_ = json.Unmarshal(content, &o.drill) // a damaged record counts as none
-	if isNew {
-		if err := o.saveDrill(drillRecord{}); err != nil {
-			n.logger.Warn("status may not notice if backups stop", "error", err)
-		}
-	}
+	o := &offsiteBackups{cfg: n.cfg.Backup, creds: n.creds, drillFile: filepath.Join(n.cfg.DataDir, drillFileName)}
+	content, _ := os.ReadFile(o.drillFile) // there is none before the first drill
+	o.storage, _ = o.cfg.storage()         // each attempt to send reports the error
+	_ = json.Unmarshal(content, &o.drill)  // a damaged record counts as none
 	o.Sender = offsite.NewSender(offsite.SenderConfig{
 		Credentials: n.creds, ProgramVersion: BuildVersion(), Log: n.logger.With("part", "backup"),
 		Open: o.open, Recipient: o.cfg.Recipient, Interval: o.cfg.interval(), Retain: o.cfg.retain(),

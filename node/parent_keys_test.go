@@ -44,9 +44,9 @@ func TestKeysOfTheParent(t *testing.T) {
 	})}
 	stopped := make(chan error, 1)
 	go func() { stopped <- server.ActivateAndServe() }()
-	seen, err := parentKeys(t.Context(), listener.Addr().String(), tld, keys)
-	if err != nil || !slices.Equal(seen, []string{"known", ""}) {
-		t.Errorf("the parent points to %q, %v", seen, err)
+	seen, ttlSeconds, err := parentKeys(t.Context(), listener.Addr().String(), tld, keys)
+	if err != nil || !slices.Equal(seen, []string{"known", ""}) || ttlSeconds != 86400 {
+		t.Errorf("the parent points to %q for %d seconds, %v", seen, ttlSeconds, err)
 	}
 	if err := server.Shutdown(); err != nil {
 		t.Error(err)
@@ -95,23 +95,23 @@ func TestAnswersOfAParent(t *testing.T) {
 	address := listener.Addr().String()
 	key := registry.ZoneKey{TLD: "other", ID: "1", Role: registry.KeyCSK, Algorithm: 13, PublicKey: []byte(strings.Repeat("k", 64))}
 	for tld, want := range map[registry.DomainName][]string{"other": {""}, "bare": nil, "resolved": nil} {
-		seen, err := parentKeys(t.Context(), address, &registry.TLD{Name: tld}, []registry.ZoneKey{key})
+		seen, _, err := parentKeys(t.Context(), address, &registry.TLD{Name: tld}, []registry.ZoneKey{key})
 		if err != nil || !slices.Equal(seen, want) {
 			t.Errorf("the DS record of %s that is another key's, or none: %q, %v", tld, seen, err)
 		}
 	}
-	if _, err := parentKeys(t.Context(), address, &registry.TLD{Name: "absent"}, []registry.ZoneKey{key}); err == nil || !strings.Contains(err.Error(), "NXDOMAIN") {
+	if _, _, err := parentKeys(t.Context(), address, &registry.TLD{Name: "absent"}, []registry.ZoneKey{key}); err == nil || !strings.Contains(err.Error(), "NXDOMAIN") {
 		t.Errorf("a zone that the parent does not have: %v", err)
 	}
 	for _, tld := range []registry.DomainName{"lame", "child", "unrelated.test", "referral", "header", "empty"} {
-		if _, err := parentKeys(t.Context(), address, &registry.TLD{Name: tld}, nil); err == nil {
+		if _, _, err := parentKeys(t.Context(), address, &registry.TLD{Name: tld}, nil); err == nil {
 			t.Errorf("%s: the answer was taken to mean that the parent has no DS record", tld)
 		}
 	}
 	if err := errors.Join(server.Shutdown(), <-stopped); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := parentKeys(t.Context(), address, &registry.TLD{Name: "other"}, []registry.ZoneKey{key}); err == nil {
+	if _, _, err := parentKeys(t.Context(), address, &registry.TLD{Name: "other"}, []registry.ZoneKey{key}); err == nil {
 		t.Error("a parent that is down answered")
 	}
 }

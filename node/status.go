@@ -60,7 +60,7 @@ func (n *node) fillHealth(h *clusterpb.NodeHealth) {
 	h.ClockJumpMs = clockJump(n.startedAt).Milliseconds()
 	h.HeartbeatProblem = n.heartbeat.problem()
 	h.MailsFindings = n.mailer != nil && len(n.reloadedConfig().Mail.Operators) > 0
-	h.ExpectsOffsite = n.hasHadDestination && !n.reloadedConfig().Backup.DestinationRemoved
+	h.ExpectsOffsite = !n.reloadedConfig().Backup.DestinationRemoved
 	if progress := n.mailProgress.Load(); progress != nil {
 		h.MailedFindings = progress.Mailed
 		h.UndeliveredAlarm = progress.Undelivered

@@ -130,8 +130,6 @@ type node struct {
 	backups *backups
 	// offsite is nil unless the node has a destination for backups.
 	offsite *offsiteBackups
-	// hasHadDestination is set if it has one, or ever had.
-	hasHadDestination bool
 	// reloaded is the configuration as of the last reload, nil before the first.
 	reloaded atomic.Pointer[Config]
 	// turns orders the heavy local work of the voters.

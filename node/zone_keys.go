@@ -106,11 +106,14 @@ func (n *node) newKeeper() *publisher.Keeper {
 }
 
 // parentKeys asks the server for the zone's DS set and returns the ids of those keys that it points
-// to, and "" if it points to others.
-func parentKeys(ctx context.Context, server string, tld *registry.TLD, keys []registry.ZoneKey) ([]string, error) {
+// to, and "" if it points to others, and the TTL of the set.
+func parentKeys(ctx context.Context, server string, tld *registry.TLD, keys []registry.ZoneKey) (ids []string, ttlSeconds uint32, err error) {
 	records, err := probe.AskParentDS(ctx, server, tld.Name)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
-	return dnssec.PointedTo(tld, keys, records), nil
+	for _, record := range records {
+		ttlSeconds = max(ttlSeconds, record.Header().Ttl)
+	}
+	return dnssec.PointedTo(tld, keys, records), ttlSeconds, nil
 }

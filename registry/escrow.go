@@ -20,7 +20,7 @@ type EscrowRecipient struct {
 	Day           string      `toml:"day" json:"day" range:"monday to sunday" omitted:"tuesday" doc:"A thin deposit is made on this day of the week."`
 	PartMB        uint32      `toml:"part_mb" json:"part_mb" doc:"A deposit larger than this many megabytes is split into several files. With 0, it is never split."`
 	PGPKey        string      `toml:"pgp_key,multiline" json:"pgp_key" required:"yes" doc:"Deposits are encrypted with this OpenPGP public key of the recipient, in ASCII armour."`
-	AllRegistrars bool        `toml:"all_registrars" json:"all_registrars" doc:"If true, deposits also include registrars without an IANA ID and their domains. A country-code registry usually needs this."`
+	AllRegistrars bool        `toml:"all_registrars" json:"all_registrars" omitted:"true under a country code, otherwise false" doc:"If true, deposits also include registrars without an IANA ID and their domains."`
 }
 
 // DepositKey identifies a deposit that is sent. One address may get thin deposits and others.

@@ -18,3 +18,12 @@ const LevelAwaitsRegistrar uint32 = 12
 
 // LevelSuspendedAnswers lets a suspended registrar approve and reject requests for transfers.
 const LevelSuspendedAnswers uint32 = 12
+
+// Second levels and the parent zone.
+const (
+	// LevelSeenDSTTL records the TTL of the parent's DS records, and keys wait for it.
+	LevelSeenDSTTL uint32 = 12
+	// LevelParentsRecipients lets whoever sets the policy of a second level without deposits give it
+	// the recipients of its parent.
+	LevelParentsRecipients uint32 = 12
+)

@@ -33,6 +33,6 @@ type SigningPolicy struct {
 	DNSKEYTTLSeconds   uint32    `toml:"dnskey_ttl_seconds" off:"Same as the TLD's own records" range:"0 to 604800" label:"DNSKEY TTL" doc:"The DNSKEY records have this TTL. With 0, they use apex_ttl_seconds."`
 	ZSKLifetimeDays    uint32    `toml:"zsk_lifetime_days" off:"Never replaced automatically" range:"0 to 3650" label:"ZSK lifetime" doc:"The zone-signing key is replaced automatically after this many days. With 0, it is never replaced automatically. Other values need the layout ksk-zsk."`
 	PropagationSeconds uint32    `toml:"propagation_seconds" zero:"3600" range:"1 to 604800" label:"Propagation delay" doc:"Key rollovers assume that a zone update reaches the slowest name server within this time."`
-	DSTTLSeconds       uint32    `toml:"ds_ttl_seconds" zero:"86400" range:"1 to 604800" label:"TTL of the DS record at the parent" doc:"Key rollovers assume that the parent zone publishes the TLD's DS records with this TTL."`
+	DSTTLSeconds       uint32    `toml:"ds_ttl_seconds" zero:"86400" range:"1 to 604800" label:"TTL of the DS record at the parent" doc:"Key rollovers assume that the parent zone publishes the TLD's DS records with this TTL. If parent_server has ever given a longer one, they wait for that, up to a week."`
 	ParentServer       string    `toml:"parent_server" is:"address" label:"Name server of the parent" doc:"The leader asks this server to find out when the parent's DS records have changed. If it is empty, you confirm each change with \"cadastre key ds-seen\" or \"cadastre key ds-gone\"."`
 }

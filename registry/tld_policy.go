@@ -16,10 +16,10 @@ package registry
 type TLDPolicy struct {
 	ROIDSuffix         string `toml:"roid_suffix" required:"yes" range:"1 to 8 capital letters or digits" label:"ROID suffix" doc:"This text ends the repository object identifiers (ROIDs) of the TLD's domains (RFC 5730 section 2.8)."`
 	Currency           string `toml:"currency" required:"yes" range:"an ISO 4217 code, such as EUR" label:"Currency" doc:"All prices of the TLD are in this currency."`
-	CreatePriceMinor   int64  `toml:"create_price" is:"amount" label:"Create price" doc:"A registrar pays this price for each year of a new registration."`
-	RenewPriceMinor    int64  `toml:"renew_price" is:"amount" label:"Renew price" doc:"A registrar pays this price for each year of a renewal."`
-	TransferPriceMinor int64  `toml:"transfer_price" is:"amount" label:"Transfer price" doc:"The gaining registrar pays this price for the year that a transfer adds."`
-	RestorePriceMinor  int64  `toml:"restore_price" is:"amount" label:"Restore price" doc:"A registrar pays this price to restore a deleted domain during its redemption period."`
+	CreatePriceMinor   int64  `toml:"create_price" is:"amount" omitted:"unchanged; required for a new TLD" label:"Create price" doc:"A registrar pays this price for each year of a new registration."`
+	RenewPriceMinor    int64  `toml:"renew_price" is:"amount" omitted:"unchanged; required for a new TLD" label:"Renew price" doc:"A registrar pays this price for each year of a renewal."`
+	TransferPriceMinor int64  `toml:"transfer_price" is:"amount" omitted:"unchanged; required for a new TLD" label:"Transfer price" doc:"The gaining registrar pays this price for the year that a transfer adds."`
+	RestorePriceMinor  int64  `toml:"restore_price" is:"amount" omitted:"unchanged; required for a new TLD" label:"Restore price" doc:"A registrar pays this price to restore a deleted domain during its redemption period."`
 
 	MinPeriodYears uint32 `toml:"min_period_years" required:"yes" range:"1 to 10" label:"Shortest period" doc:"A registration or renewal must be for at least this many years."`
 	MaxPeriodYears uint32 `toml:"max_period_years" required:"yes" range:"1 to 10" label:"Longest period" doc:"A registration or renewal may be for at most this many years."`
@@ -29,8 +29,8 @@ type TLDPolicy struct {
 	RenewGraceDays      uint32 `toml:"renew_grace_days" max:"365" label:"Renew grace period" doc:"For this many days after a renewal, the registrar gets a refund of the renewal if it deletes the domain."`
 	AutoRenewGraceDays  uint32 `toml:"auto_renew_grace_days" max:"365" label:"Auto-renew grace period" doc:"For this many days after an automatic renewal, the registrar gets a refund of the renewal if it deletes the domain."`
 	TransferGraceDays   uint32 `toml:"transfer_grace_days" max:"365" label:"Transfer grace period" doc:"For this many days after a transfer, the new registrar gets a refund of the transfer if it deletes the domain."`
-	RedemptionDays      uint32 `toml:"redemption_days" max:"365" label:"Redemption period" doc:"For this many days after a deletion, the registrar can restore the domain. The grace period after expiry, this period and restore_report_days must add up to less than 365 days."`
-	PendingDeleteDays   uint32 `toml:"pending_delete_days" max:"365" label:"Pending delete period" doc:"After the redemption period, a deleted domain stays blocked for this many days. Then anybody can register the name."`
+	RedemptionDays      uint32 `toml:"redemption_days" max:"365" omitted:"unchanged; 30 for a new TLD" label:"Redemption period" doc:"For this many days after a deletion, the registrar can restore the domain. The grace period after expiry, this period and restore_report_days must add up to less than 365 days."`
+	PendingDeleteDays   uint32 `toml:"pending_delete_days" max:"365" omitted:"unchanged; 5 for a new TLD" label:"Pending delete period" doc:"After the redemption period, a deleted domain stays blocked for this many days. Then anybody can register the name."`
 	TransferPendingDays uint32 `toml:"transfer_pending_days" zero:"5" range:"1 to 365" label:"Time to answer a transfer" doc:"The losing registrar has this many days to answer a transfer request. If it does not answer, the transfer is approved."`
 
 	// The defaults ask for two name servers, so that one may fail (RFC 1034 section 4.1), and allow
@@ -42,7 +42,7 @@ type TLDPolicy struct {
 	AllowPrivateAddresses bool      `toml:"allow_private_addresses" label:"Allow private glue addresses" doc:"If true, hosts may have private and documentation IP addresses as glue. This is meant for tests."`
 	DataModel             DataModel `toml:"data_model" range:"thick, thin, per-registrar" label:"Data model" doc:"With thick, domains have contacts. With thin, they have none. With per-registrar, each registrar's record decides."`
 	// ContactsAtTransfer keeps its previous value if a new policy leaves it out.
-	ContactsAtTransfer ContactsAtTransfer `toml:"contacts_at_transfer" range:"copy, stay" omitted:"unchanged; stay for a new TLD" label:"Contacts at a transfer" doc:"With copy (recommended), the new registrar gets its own copies of a transferred domain's contacts. With stay, the domain keeps the old registrar's contacts, which that registrar can still edit. An empty value keeps the current setting."`
+	ContactsAtTransfer ContactsAtTransfer `toml:"contacts_at_transfer" range:"copy, stay" omitted:"unchanged; copy for a new TLD" label:"Contacts at a transfer" doc:"With copy (recommended), the new registrar gets its own copies of a transferred domain's contacts. With stay, the domain keeps the old registrar's contacts, which that registrar can still edit. An empty value keeps the current setting, and means stay in a new TLD."`
 	ReservedLabels     []string           `toml:"reserved_labels" label:"Reserved labels in the policy" doc:"These labels can be registered only with an allocation token. In a pattern such as bank* or ??, * stands for any number of characters of the ASCII form and ? for one. Load long lists with \"cadastre reserved\" instead."`
 
 	MinLabelLength   uint32 `toml:"min_label_length" max:"63" off:"No limit" label:"Shortest label" doc:"The label of a new name must have at least this many characters, counted in its Unicode form. With 0, there is no limit."`
@@ -60,7 +60,7 @@ type TLDPolicy struct {
 	OfferRegistrantExtension bool     `toml:"offer_registrant_extension" label:"Offer the registrant extension" doc:"If true, the EPP greeting offers Cadastre's own extension for the kind and identity number of contacts. It also does if a rule of any TLD uses them. ICANN's tests allow only standard extensions."`
 
 	// TransferCodes keeps its previous value if a new policy leaves it out.
-	TransferCodes TransferCodes `toml:"transfer_codes" range:"own, contacts" omitted:"unchanged; contacts for a new TLD" label:"Codes that open a name" doc:"With own (recommended), only a domain's own transfer code opens it. With contacts, so does the code of any of its contacts (RFC 5731), and one code can take all names of that contact. An empty value keeps the current setting."`
+	TransferCodes TransferCodes `toml:"transfer_codes" range:"own, contacts" omitted:"unchanged; own for a new TLD" label:"Codes that open a name" doc:"With own (recommended), only a domain's own transfer code opens it. With contacts, so does the code of any of its contacts (RFC 5731), and one code can take all names of that contact. An empty value keeps the current setting, and means contacts in a new TLD."`
 
 	AllowWeakAuthInfo    bool     `toml:"allow_weak_auth_info" label:"Allow weak transfer codes" doc:"If true, registrars may set transfer codes (authInfo) that are easy to guess, contrary to RFC 9154 section 4.1."`
 	AuthInfoCharacters   uint32   `toml:"auth_info_characters" zero:"8" range:"8 to 64" label:"Minimum length of a transfer code" doc:"A transfer code (authInfo) must have at least this many characters. Clients that use RFC 9154 always need at least 20."`
@@ -74,7 +74,7 @@ type TLDPolicy struct {
 	DelegationTTLSeconds uint32 `toml:"delegation_ttl_seconds" required:"yes" range:"at least 1" label:"TTL of delegations" doc:"The NS, DS and glue records of domains have this TTL, unless ttl_bounds or the registrar sets another."`
 	FirstSerial          uint32 `toml:"first_serial" off:"None" label:"Serial to continue from" doc:"When you migrate a zone, set this to its last serial on the old system. New serials are then greater (RFC 1982). With 0, there is no such lower limit."`
 
-	ExpiryGraceDays   uint32     `toml:"expiry_grace_days" range:"0 to 180" label:"Grace period after expiry" doc:"Without auto_renew, an expired domain can still be renewed for this many days before it is deleted. It must be 0 if auto_renew is true.\nThe exception is a TLD that bills direct customers: with auto_renew, it then holds only for their names."`
+	ExpiryGraceDays   uint32     `toml:"expiry_grace_days" range:"0 to 180" omitted:"unchanged; 0 for a new TLD" label:"Grace period after expiry" doc:"Without auto_renew, an expired domain can still be renewed for this many days before it is deleted. It must be 0 if auto_renew is true.\nThe exception is a TLD that bills direct customers: with auto_renew, it then holds only for their names."`
 	RenewalRestores   bool       `toml:"renewal_restores" label:"A renewal restores an expired name" doc:"If true, a plain renewal restores a domain that expiry has deleted, until its redemption period ends. It costs only the renewal and needs no report. This differs from RFC 3915."`
 	PurgeTimeSeconds  uint32     `toml:"purge_time_seconds" off:"Any time of day" range:"0 to 86400" label:"Time at which names become available" doc:"Deleted names become available this many seconds after midnight UTC: 50400 is 14:00, and 86400 is midnight. With 0, each name becomes available as soon as its periods end."`
 	HostAttributes    bool       `toml:"host_attributes" label:"Name servers as attributes" doc:"If true, name servers are attributes of domains (hostAttr) instead of host objects. This cannot be changed later."`
@@ -120,9 +120,9 @@ type TLDPolicy struct {
 	PortalYearlyReminder bool   `toml:"portal.yearly_reminder" label:"Ask holders to check their data" doc:"If true, the holders of the house registrar's names get a mail once a year that shows their data and asks them to correct it."`
 
 	DirectEnabled           bool   `toml:"direct.enabled" table:"These settings are about billing the customers of the house registrar. They need billing settings that issue invoices." label:"Bill direct customers" doc:"If true, the registrants of the house registrar get payment requests and invoices, and a name that is not paid for expires even with auto_renew."`
-	DirectCreatePriceMinor  int64  `toml:"direct.create_price" is:"amount" label:"Retail price of a registration" doc:"A direct customer pays this price, which includes tax, for each year of a registration. With 0, it is the registrars' price plus tax."`
-	DirectRenewPriceMinor   int64  `toml:"direct.renew_price" is:"amount" label:"Retail price of a renewal" doc:"A direct customer pays this price, which includes tax, for each year of a renewal. With 0, it is the registrars' price plus tax."`
-	DirectRestorePriceMinor int64  `toml:"direct.restore_price" is:"amount" label:"Retail price of a restore" doc:"A direct customer pays this price, which includes tax, for a restore. With 0, it is the registrars' price plus tax."`
+	DirectCreatePriceMinor  int64  `toml:"direct.create_price" is:"amount" omitted:"unchanged; 0 for a new TLD" label:"Retail price of a registration" doc:"A direct customer pays this price, which includes tax, for each year of a registration. With 0, it is the registrars' price plus tax."`
+	DirectRenewPriceMinor   int64  `toml:"direct.renew_price" is:"amount" omitted:"unchanged; 0 for a new TLD" label:"Retail price of a renewal" doc:"A direct customer pays this price, which includes tax, for each year of a renewal. With 0, it is the registrars' price plus tax."`
+	DirectRestorePriceMinor int64  `toml:"direct.restore_price" is:"amount" omitted:"unchanged; 0 for a new TLD" label:"Retail price of a restore" doc:"A direct customer pays this price, which includes tax, for a restore. With 0, it is the registrars' price plus tax."`
 	DirectPaymentLink       string `toml:"direct.payment_link" label:"Link to a payment provider" doc:"Payment requests offer this https address for paying by card. In it, {reference}, {amount} and {currency} are filled in."`
 	DirectInvoiceYears      uint32 `toml:"direct.invoice_years" off:"10 years" range:"0 to 30" label:"Keep the buyer on invoices for" doc:"An invoice keeps the customer's name and address for this many years after the year of its issue, even after an erasure. With 0, it is 10 years."`
 

@@ -40,6 +40,8 @@ type ZoneGuard struct {
 	// registrar's choice outlives the bounds that admitted it.
 	KeySetUntil, DSUntil time.Time
 	LongestTTLSeconds    uint32
+	// SeenDSTTLSeconds is the longest TTL that the parent's DS records were seen to have, from registry.LevelSeenDSTTL on.
+	SeenDSTTLSeconds uint32
 	// Departures are the names that left on the last days, from registry.LevelDepartures on.
 	Departures []registry.Departures
 	// Walk is kept from registry.LevelLiveZones on.
@@ -84,6 +86,7 @@ func zoneGuardFields(f *fields, g *ZoneGuard) {
 	f.time(11, &g.DSUntil)
 	number(f, 12, &g.LongestTTLSeconds)
 	f.time(13, &g.DSAbsentAt)
+	number(f, 14, &g.SeenDSTTLSeconds)
 	messages(f, 820, &g.Departures, departuresFields)
 	messages(f, 821, &g.Recent, removalsFields)
 	f.flag(1700, &g.WithholdsRemovals)

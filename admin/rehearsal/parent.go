@@ -137,8 +137,8 @@ func (r *run) confirmations(tx *store.ReadTx, z *zoneWatch, tld *registry.TLD) (
 }
 
 // askParent answers the keeper's question for the DS set, in place of the parent's server.
-func (r *run) askParent(_ context.Context, _ string, tld *registry.TLD, _ []registry.ZoneKey) ([]string, error) {
-	return r.zone(tld.Name).parent.pointsTo, nil
+func (r *run) askParent(_ context.Context, _ string, tld *registry.TLD, _ []registry.ZoneKey) (ids []string, ttlSeconds uint32, err error) {
+	return r.zone(tld.Name).parent.pointsTo, 0, nil
 }
 
 // steerParent carries out a script's action on the simulated parent of a zone.

@@ -76,11 +76,11 @@ type Change struct {
 // PolicyChange returns the change that applies a policy document at the start. name tells people
 // where the document is from.
 func PolicyChange(name, text string) (Change, error) {
-	tld, err := document.Read(strings.NewReader(text), name)
+	file, err := document.Decode(strings.NewReader(text), name)
 	if err != nil {
 		return Change{}, err
 	}
-	return Change{Text: fmt.Sprintf("%s -f %s", actionPolicy, name), Action: actionPolicy, TLD: tld.Name, Policy: text}, nil
+	return Change{Text: fmt.Sprintf("%s -f %s", actionPolicy, name), Action: actionPolicy, TLD: file.TLD, Policy: text}, nil
 }
 
 // ParseScript reads a script: on each line a time and a command.
@@ -275,19 +275,48 @@ func (r *run) reportChange(c *Change, refusal error) {
 		"correct the change, or give it another date; the rehearsal went on without it, but keeps what an import or a list had already changed")
 }
 
+// applyPolicy does what "cadastre tld apply" does, so second levels follow a change of the name servers.
 func (r *run) applyPolicy(c *Change) error {
-	next, err := document.Read(strings.NewReader(c.Policy), "the policy")
+	file, err := document.Decode(strings.NewReader(c.Policy), "the policy")
 	if err != nil {
 		return err
 	}
-	var old *registry.TLD
-	r.view(func(tx *store.ReadTx) { old, _ = tx.TLD(next.Name) })
+	var old, parent *registry.TLD
+	var zones []*registry.TLD
+	r.view(func(tx *store.ReadTx) {
+		old, _ = tx.TLD(file.TLD)
+		parent, _ = tx.TLD(file.TLD.Parent())
+		zones = tx.TLDs()
+	})
+	next, err := file.Policy(old, parent)
+	if err != nil {
+		return err
+	}
+	if err := r.putPolicy(old, next); err != nil {
+		return err
+	}
+	if old == nil {
+		r.startModel(r.addZone(next.Name))
+		return nil
+	}
+	for _, level := range document.LevelsLeftBehind(old, next, zones, document.Reach{Servers: true}) {
+		if level.Misfit != nil {
+			return level.Misfit
+		}
+		if level.Next == nil {
+			continue
+		}
+		if err := r.putPolicy(level.Present, level.Next); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *run) putPolicy(old, next *registry.TLD) error {
 	policy.FillLeftOut(old, next)
-	_, err = r.apply(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{
+	_, err := r.apply(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{
 		Name: string(next.Name), Roid: fmt.Sprint("REHEARSED", len(r.zones)), Policy: core.PolicyToProto(&next.Policy),
 	}}})
-	if err == nil && old == nil {
-		r.startModel(r.addZone(next.Name))
-	}
 	return err
 }

@@ -2452,7 +2452,7 @@ type NodeHealth struct {
 	ClockJumpMs int64 `protobuf:"varint,1907,opt,name=clock_jump_ms,json=clockJumpMs,proto3" json:"clock_jump_ms,omitempty"`
 	// While a CA is being replaced, the clients that have come with a certificate of the new one.
 	NewClients []*SeenClient `protobuf:"bytes,1900,rep,name=new_clients,json=newClients,proto3" json:"new_clients,omitempty"`
-	// It has had a destination for backups, and its settings do not say that they are off on purpose.
+	// Its settings do not say that the operator takes the backups off the machines.
 	ExpectsOffsite bool `protobuf:"varint,1901,opt,name=expects_offsite,json=expectsOffsite,proto3" json:"expects_offsite,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -7068,8 +7068,10 @@ type TLD struct {
 	Following *Following `protobuf:"bytes,1200,opt,name=following,proto3" json:"following,omitempty"`
 	// When it stopped following and went live; 0 if it has not.
 	FollowedUntilMs int64 `protobuf:"varint,1201,opt,name=followed_until_ms,json=followedUntilMs,proto3" json:"followed_until_ms,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// When its own freeze began; 0 if it has none. Only ListTLDs sets it.
+	FrozenSinceMs int64 `protobuf:"varint,1202,opt,name=frozen_since_ms,json=frozenSinceMs,proto3" json:"frozen_since_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *TLD) Reset() {
@@ -7154,6 +7156,13 @@ func (x *TLD) GetFollowing() *Following {
 func (x *TLD) GetFollowedUntilMs() int64 {
 	if x != nil {
 		return x.FollowedUntilMs
+	}
+	return 0
+}
+
+func (x *TLD) GetFrozenSinceMs() int64 {
+	if x != nil {
+		return x.FrozenSinceMs
 	}
 	return 0
 }
@@ -24548,7 +24557,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x10others_leader_id\x18\x15 \x01(\tR\x0eothersLeaderId\"5\n" +
 	"\vPendingWork\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\tR\x03job\x12\x14\n" +
-	"\x05title\x18\x02 \x01(\tR\x05title\"\xc3\x02\n" +
+	"\x05title\x18\x02 \x01(\tR\x05title\"\xec\x02\n" +
 	"\x03TLD\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04roid\x18\x02 \x01(\tR\x04roid\x122\n" +
@@ -24557,7 +24566,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\rupdated_at_ms\x18\x05 \x01(\x03R\vupdatedAtMs\x12\x1f\n" +
 	"\brevision\x18\x06 \x01(\x04H\x00R\brevision\x88\x01\x01\x12=\n" +
 	"\tfollowing\x18\xb0\t \x01(\v2\x1e.cadastre.cluster.v1.FollowingR\tfollowing\x12+\n" +
-	"\x11followed_until_ms\x18\xb1\t \x01(\x03R\x0ffollowedUntilMsB\v\n" +
+	"\x11followed_until_ms\x18\xb1\t \x01(\x03R\x0ffollowedUntilMs\x12'\n" +
+	"\x0ffrozen_since_ms\x18\xb2\t \x01(\x03R\rfrozenSinceMsB\v\n" +
 	"\t_revision\"#\n" +
 	"\rGetTLDRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\"\x11\n" +

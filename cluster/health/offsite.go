@@ -101,7 +101,7 @@ func (r *Reading) offsiteFindings(now time.Time, list *findingList) {
 	}
 }
 
-// stoppedOffsiteFinding reports a registry that used to send backups away. It is called only if no voter
+// stoppedOffsiteFinding reports a registry whose backups stay on its machines. It is called only if no voter
 // that answers has a destination.
 func (r *Reading) stoppedOffsiteFinding(list *findingList) {
 	members := r.Members.GetMembers()
@@ -110,8 +110,9 @@ func (r *Reading) stoppedOffsiteFinding(list *findingList) {
 		list.add(draft{
 			topic: TopicBackup, kind: "OffsiteStopped",
 			urgency: Soon, about: "backups",
-			text:    "they were sent away, and now no voter that answers has a destination",
-			command: "set backup.destination under [node] in registry.toml again, or backup.destination_removed = true if you mean it; then apply the file",
+			text: "none leaves the machines, since no voter that answers has a destination",
+			command: "set backup.destination under [node] in registry.toml, or backup.destination_removed = true if you copy them away yourself; " +
+				"then apply the file",
 		})
 	}
 }

@@ -40,7 +40,7 @@ func TestOffsiteFindings(t *testing.T) {
 	}
 }
 
-func TestBackupsThatHaveStoppedAreAWarning(t *testing.T) {
+func TestBackupsThatStayOnTheMachinesAreAWarning(t *testing.T) {
 	r := wellReading()
 	r.Members.Members[2].Health.ExpectsOffsite = true
 	if found := r.Findings(testNow()); len(found) != 1 || found[0].Key != "OffsiteStopped/backups" || found[0].Urgency != Soon {

@@ -146,8 +146,8 @@ func TestRolloversRaiseNothing(t *testing.T) {
 	w.addRegistrar()
 	w.register("signed", true)
 	above := &parent{ds: w.dsOf("example", registry.KeyActive)}
-	w.keeper.ParentTags = func(_ context.Context, _ string, tld *registry.TLD, keys []registry.ZoneKey) ([]string, error) {
-		return dnssec.PointedTo(tld, keys, above.ds), nil
+	w.keeper.ParentTags = func(_ context.Context, _ string, tld *registry.TLD, keys []registry.ZoneKey) ([]string, uint32, error) {
+		return dnssec.PointedTo(tld, keys, above.ds), 0, nil
 	}
 	var zones observe.Zones
 	for _, algorithm := range []uint8{dns.ECDSAP256SHA256, dns.ED25519} {

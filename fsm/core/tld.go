@@ -445,7 +445,7 @@ func (r *Context) RequireUnsignedAbove(tld *registry.TLD) error {
 	if guard.DSGoneAt.IsZero() {
 		return nil // it never had one
 	}
-	if until := policy.CachedUntil(tld, guard.DSGoneAt, policy.DSTTL(tld), guard.DSUntil); r.now.Before(until) {
+	if until := policy.CachedUntil(tld, guard.DSGoneAt, policy.LongestDSTTL(tld, guard.SeenDSTTLSeconds), guard.DSUntil); r.now.Before(until) {
 		return Refuse(registry.CodeStatusProhibits, "tld", string(tld.Name), "the DS record at the parent has not left caches until %s", until.Format(time.RFC3339))
 	}
 	return nil

@@ -93,13 +93,21 @@ func changeRecipients(ctx *core.Context, old, next *registry.TLD) error {
 	}
 	// A recipient gets the same data that "escrow write" produces, so the change needs the same
 	// role as that command.
-	if person, found := ctx.Tx().StaffPerson(ctx.Actor().GetId()); found && (!person.Has(registry.KeeperRole) || len(person.TLDs) > 0) {
+	person, found := ctx.Tx().StaffPerson(ctx.Actor().GetId())
+	if found && (!person.Has(registry.KeeperRole) || len(person.TLDs) > 0) && !takesParentsRecipients(ctx, old, next) {
 		return core.Refuse(registry.CodeAuthorization, "escrow", string(next.Name),
 			"changing who gets deposits also needs the role %s for all TLDs, which %s does not have; see: cadastre person list",
 			registry.KeeperRole, ctx.Actor().GetId())
 	}
 	redirectDeposits(ctx, next)
 	return nil
+}
+
+// takesParentsRecipients reports whether a second level begins to send deposits to those whom an
+// administrator has chosen for its parent.
+func takesParentsRecipients(ctx *core.Context, old, next *registry.TLD) bool {
+	parent, found := ctx.Tx().TLD(next.Name.Parent())
+	return ctx.Has(registry.LevelParentsRecipients) && found && len(old.Policy.Escrow) == 0 && slices.Equal(parent.Policy.Escrow, next.Policy.Escrow)
 }
 
 // redirectDeposits gives up the open deposits for recipients that the TLD no longer has, and makes

@@ -313,7 +313,7 @@ func (x TmchLoad_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use TmchLoad_Step.Descriptor instead.
 func (TmchLoad_Step) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{261, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{262, 0}
 }
 
 type LordnStep_Step int32
@@ -375,7 +375,7 @@ func (x LordnStep_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use LordnStep_Step.Descriptor instead.
 func (LordnStep_Step) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{262, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{263, 0}
 }
 
 // Envelope is the content of one Raft log entry.
@@ -707,6 +707,7 @@ type Command struct {
 	//	*Command_ReportSent
 	//	*Command_ZoneDsMissing
 	//	*Command_ZoneWalked
+	//	*Command_ZoneDsTtlSeen
 	//	*Command_DisclosureGrant
 	//	*Command_DisclosureRevoke
 	//	*Command_DisclosureRecord
@@ -1627,6 +1628,15 @@ func (x *Command) GetZoneWalked() *ZoneWalked {
 	if x != nil {
 		if x, ok := x.Body.(*Command_ZoneWalked); ok {
 			return x.ZoneWalked
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetZoneDsTtlSeen() *ZoneDSTTLSeen {
+	if x != nil {
+		if x, ok := x.Body.(*Command_ZoneDsTtlSeen); ok {
+			return x.ZoneDsTtlSeen
 		}
 	}
 	return nil
@@ -2842,6 +2852,10 @@ type Command_ZoneWalked struct {
 	ZoneWalked *ZoneWalked `protobuf:"bytes,5946,opt,name=zone_walked,json=zoneWalked,proto3,oneof"`
 }
 
+type Command_ZoneDsTtlSeen struct {
+	ZoneDsTtlSeen *ZoneDSTTLSeen `protobuf:"bytes,5947,opt,name=zone_ds_ttl_seen,json=zoneDsTtlSeen,proto3,oneof"`
+}
+
 type Command_DisclosureGrant struct {
 	DisclosureGrant *DisclosureGrant `protobuf:"bytes,250,opt,name=disclosure_grant,json=disclosureGrant,proto3,oneof"`
 }
@@ -3395,6 +3409,8 @@ func (*Command_ReportSent) isCommand_Body() {}
 func (*Command_ZoneDsMissing) isCommand_Body() {}
 
 func (*Command_ZoneWalked) isCommand_Body() {}
+
+func (*Command_ZoneDsTtlSeen) isCommand_Body() {}
 
 func (*Command_DisclosureGrant) isCommand_Body() {}
 
@@ -15943,6 +15959,59 @@ func (x *ZoneDSMissing) GetId() string {
 	return ""
 }
 
+// ZoneDSTTLSeen says with which TTL the parent has given the zone's DS records.
+type ZoneDSTTLSeen struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Tld           string                 `protobuf:"bytes,1,opt,name=tld,proto3" json:"tld,omitempty"`
+	TtlSeconds    uint32                 `protobuf:"varint,2,opt,name=ttl_seconds,json=ttlSeconds,proto3" json:"ttl_seconds,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ZoneDSTTLSeen) Reset() {
+	*x = ZoneDSTTLSeen{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ZoneDSTTLSeen) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ZoneDSTTLSeen) ProtoMessage() {}
+
+func (x *ZoneDSTTLSeen) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ZoneDSTTLSeen.ProtoReflect.Descriptor instead.
+func (*ZoneDSTTLSeen) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{153}
+}
+
+func (x *ZoneDSTTLSeen) GetTld() string {
+	if x != nil {
+		return x.Tld
+	}
+	return ""
+}
+
+func (x *ZoneDSTTLSeen) GetTtlSeconds() uint32 {
+	if x != nil {
+		return x.TtlSeconds
+	}
+	return 0
+}
+
 // ZoneWalked says what the leader's walks from the parent have shown of a zone. The first one makes the zone live.
 type ZoneWalked struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -15957,7 +16026,7 @@ type ZoneWalked struct {
 
 func (x *ZoneWalked) Reset() {
 	*x = ZoneWalked{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15969,7 +16038,7 @@ func (x *ZoneWalked) String() string {
 func (*ZoneWalked) ProtoMessage() {}
 
 func (x *ZoneWalked) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15982,7 +16051,7 @@ func (x *ZoneWalked) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneWalked.ProtoReflect.Descriptor instead.
 func (*ZoneWalked) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{153}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *ZoneWalked) GetTld() string {
@@ -16017,7 +16086,7 @@ type ServerAddress struct {
 
 func (x *ServerAddress) Reset() {
 	*x = ServerAddress{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16029,7 +16098,7 @@ func (x *ServerAddress) String() string {
 func (*ServerAddress) ProtoMessage() {}
 
 func (x *ServerAddress) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16042,7 +16111,7 @@ func (x *ServerAddress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerAddress.ProtoReflect.Descriptor instead.
 func (*ServerAddress) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{154}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *ServerAddress) GetName() string {
@@ -16070,7 +16139,7 @@ type ZoneKeyRetire struct {
 
 func (x *ZoneKeyRetire) Reset() {
 	*x = ZoneKeyRetire{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16082,7 +16151,7 @@ func (x *ZoneKeyRetire) String() string {
 func (*ZoneKeyRetire) ProtoMessage() {}
 
 func (x *ZoneKeyRetire) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16095,7 +16164,7 @@ func (x *ZoneKeyRetire) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyRetire.ProtoReflect.Descriptor instead.
 func (*ZoneKeyRetire) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{155}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *ZoneKeyRetire) GetTld() string {
@@ -16126,7 +16195,7 @@ type ZoneHold struct {
 
 func (x *ZoneHold) Reset() {
 	*x = ZoneHold{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16138,7 +16207,7 @@ func (x *ZoneHold) String() string {
 func (*ZoneHold) ProtoMessage() {}
 
 func (x *ZoneHold) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16151,7 +16220,7 @@ func (x *ZoneHold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneHold.ProtoReflect.Descriptor instead.
 func (*ZoneHold) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{156}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *ZoneHold) GetTld() string {
@@ -16185,7 +16254,7 @@ type ZoneRelease struct {
 
 func (x *ZoneRelease) Reset() {
 	*x = ZoneRelease{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16197,7 +16266,7 @@ func (x *ZoneRelease) String() string {
 func (*ZoneRelease) ProtoMessage() {}
 
 func (x *ZoneRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16210,7 +16279,7 @@ func (x *ZoneRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneRelease.ProtoReflect.Descriptor instead.
 func (*ZoneRelease) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{157}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *ZoneRelease) GetTld() string {
@@ -16232,7 +16301,7 @@ type ZoneSerialRaise struct {
 
 func (x *ZoneSerialRaise) Reset() {
 	*x = ZoneSerialRaise{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16244,7 +16313,7 @@ func (x *ZoneSerialRaise) String() string {
 func (*ZoneSerialRaise) ProtoMessage() {}
 
 func (x *ZoneSerialRaise) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16257,7 +16326,7 @@ func (x *ZoneSerialRaise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSerialRaise.ProtoReflect.Descriptor instead.
 func (*ZoneSerialRaise) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{158}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *ZoneSerialRaise) GetTld() string {
@@ -16284,7 +16353,7 @@ type ZoneDSGone struct {
 
 func (x *ZoneDSGone) Reset() {
 	*x = ZoneDSGone{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16296,7 +16365,7 @@ func (x *ZoneDSGone) String() string {
 func (*ZoneDSGone) ProtoMessage() {}
 
 func (x *ZoneDSGone) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16309,7 +16378,7 @@ func (x *ZoneDSGone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneDSGone.ProtoReflect.Descriptor instead.
 func (*ZoneDSGone) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{159}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *ZoneDSGone) GetTld() string {
@@ -16330,7 +16399,7 @@ type ZoneKeyDSRemoved struct {
 
 func (x *ZoneKeyDSRemoved) Reset() {
 	*x = ZoneKeyDSRemoved{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16342,7 +16411,7 @@ func (x *ZoneKeyDSRemoved) String() string {
 func (*ZoneKeyDSRemoved) ProtoMessage() {}
 
 func (x *ZoneKeyDSRemoved) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16355,7 +16424,7 @@ func (x *ZoneKeyDSRemoved) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyDSRemoved.ProtoReflect.Descriptor instead.
 func (*ZoneKeyDSRemoved) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{160}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *ZoneKeyDSRemoved) GetTld() string {
@@ -16387,7 +16456,7 @@ type PremiumName struct {
 
 func (x *PremiumName) Reset() {
 	*x = PremiumName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16399,7 +16468,7 @@ func (x *PremiumName) String() string {
 func (*PremiumName) ProtoMessage() {}
 
 func (x *PremiumName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16412,7 +16481,7 @@ func (x *PremiumName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumName.ProtoReflect.Descriptor instead.
 func (*PremiumName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{161}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *PremiumName) GetLabel() string {
@@ -16461,7 +16530,7 @@ type PremiumLoad struct {
 
 func (x *PremiumLoad) Reset() {
 	*x = PremiumLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16473,7 +16542,7 @@ func (x *PremiumLoad) String() string {
 func (*PremiumLoad) ProtoMessage() {}
 
 func (x *PremiumLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16486,7 +16555,7 @@ func (x *PremiumLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumLoad.ProtoReflect.Descriptor instead.
 func (*PremiumLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{162}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *PremiumLoad) GetTld() string {
@@ -16513,7 +16582,7 @@ type PremiumRemove struct {
 
 func (x *PremiumRemove) Reset() {
 	*x = PremiumRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16525,7 +16594,7 @@ func (x *PremiumRemove) String() string {
 func (*PremiumRemove) ProtoMessage() {}
 
 func (x *PremiumRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16538,7 +16607,7 @@ func (x *PremiumRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumRemove.ProtoReflect.Descriptor instead.
 func (*PremiumRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{163}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *PremiumRemove) GetTld() string {
@@ -16567,7 +16636,7 @@ type IdentityNumber struct {
 
 func (x *IdentityNumber) Reset() {
 	*x = IdentityNumber{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16579,7 +16648,7 @@ func (x *IdentityNumber) String() string {
 func (*IdentityNumber) ProtoMessage() {}
 
 func (x *IdentityNumber) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16592,7 +16661,7 @@ func (x *IdentityNumber) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityNumber.ProtoReflect.Descriptor instead.
 func (*IdentityNumber) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{164}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *IdentityNumber) GetType() string {
@@ -16631,7 +16700,7 @@ type IDNTableLoad struct {
 
 func (x *IDNTableLoad) Reset() {
 	*x = IDNTableLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16643,7 +16712,7 @@ func (x *IDNTableLoad) String() string {
 func (*IDNTableLoad) ProtoMessage() {}
 
 func (x *IDNTableLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16656,7 +16725,7 @@ func (x *IDNTableLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IDNTableLoad.ProtoReflect.Descriptor instead.
 func (*IDNTableLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{165}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *IDNTableLoad) GetTag() string {
@@ -16704,7 +16773,7 @@ type IDNTableRemove struct {
 
 func (x *IDNTableRemove) Reset() {
 	*x = IDNTableRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16716,7 +16785,7 @@ func (x *IDNTableRemove) String() string {
 func (*IDNTableRemove) ProtoMessage() {}
 
 func (x *IDNTableRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16729,7 +16798,7 @@ func (x *IDNTableRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IDNTableRemove.ProtoReflect.Descriptor instead.
 func (*IDNTableRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{166}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *IDNTableRemove) GetTag() string {
@@ -16752,7 +16821,7 @@ type ReservedLoad struct {
 
 func (x *ReservedLoad) Reset() {
 	*x = ReservedLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16764,7 +16833,7 @@ func (x *ReservedLoad) String() string {
 func (*ReservedLoad) ProtoMessage() {}
 
 func (x *ReservedLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16777,7 +16846,7 @@ func (x *ReservedLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReservedLoad.ProtoReflect.Descriptor instead.
 func (*ReservedLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{167}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *ReservedLoad) GetTld() string {
@@ -16811,7 +16880,7 @@ type ReservedRemove struct {
 
 func (x *ReservedRemove) Reset() {
 	*x = ReservedRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16823,7 +16892,7 @@ func (x *ReservedRemove) String() string {
 func (*ReservedRemove) ProtoMessage() {}
 
 func (x *ReservedRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16836,7 +16905,7 @@ func (x *ReservedRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReservedRemove.ProtoReflect.Descriptor instead.
 func (*ReservedRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{168}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *ReservedRemove) GetTld() string {
@@ -16873,7 +16942,7 @@ type DSFollow struct {
 
 func (x *DSFollow) Reset() {
 	*x = DSFollow{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16885,7 +16954,7 @@ func (x *DSFollow) String() string {
 func (*DSFollow) ProtoMessage() {}
 
 func (x *DSFollow) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16898,7 +16967,7 @@ func (x *DSFollow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DSFollow.ProtoReflect.Descriptor instead.
 func (*DSFollow) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{169}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *DSFollow) GetName() string {
@@ -16962,7 +17031,7 @@ type DSRollback struct {
 
 func (x *DSRollback) Reset() {
 	*x = DSRollback{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16974,7 +17043,7 @@ func (x *DSRollback) String() string {
 func (*DSRollback) ProtoMessage() {}
 
 func (x *DSRollback) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16987,7 +17056,7 @@ func (x *DSRollback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DSRollback.ProtoReflect.Descriptor instead.
 func (*DSRollback) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{170}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *DSRollback) GetName() string {
@@ -17020,7 +17089,7 @@ type ServersFollow struct {
 
 func (x *ServersFollow) Reset() {
 	*x = ServersFollow{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17032,7 +17101,7 @@ func (x *ServersFollow) String() string {
 func (*ServersFollow) ProtoMessage() {}
 
 func (x *ServersFollow) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17045,7 +17114,7 @@ func (x *ServersFollow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServersFollow.ProtoReflect.Descriptor instead.
 func (*ServersFollow) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{171}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *ServersFollow) GetName() string {
@@ -17090,7 +17159,7 @@ type OwnRecord struct {
 
 func (x *OwnRecord) Reset() {
 	*x = OwnRecord{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17102,7 +17171,7 @@ func (x *OwnRecord) String() string {
 func (*OwnRecord) ProtoMessage() {}
 
 func (x *OwnRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17115,7 +17184,7 @@ func (x *OwnRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnRecord.ProtoReflect.Descriptor instead.
 func (*OwnRecord) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{172}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *OwnRecord) GetName() string {
@@ -17151,7 +17220,7 @@ type ParkingPolicy struct {
 
 func (x *ParkingPolicy) Reset() {
 	*x = ParkingPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17163,7 +17232,7 @@ func (x *ParkingPolicy) String() string {
 func (*ParkingPolicy) ProtoMessage() {}
 
 func (x *ParkingPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17176,7 +17245,7 @@ func (x *ParkingPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ParkingPolicy.ProtoReflect.Descriptor instead.
 func (*ParkingPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{173}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *ParkingPolicy) GetAddresses() [][]byte {
@@ -17204,7 +17273,7 @@ type ApexServer struct {
 
 func (x *ApexServer) Reset() {
 	*x = ApexServer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17216,7 +17285,7 @@ func (x *ApexServer) String() string {
 func (*ApexServer) ProtoMessage() {}
 
 func (x *ApexServer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17229,7 +17298,7 @@ func (x *ApexServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApexServer.ProtoReflect.Descriptor instead.
 func (*ApexServer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{174}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *ApexServer) GetName() string {
@@ -17262,7 +17331,7 @@ type PostalInfo struct {
 
 func (x *PostalInfo) Reset() {
 	*x = PostalInfo{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17274,7 +17343,7 @@ func (x *PostalInfo) String() string {
 func (*PostalInfo) ProtoMessage() {}
 
 func (x *PostalInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17287,7 +17356,7 @@ func (x *PostalInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostalInfo.ProtoReflect.Descriptor instead.
 func (*PostalInfo) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{175}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *PostalInfo) GetType() string {
@@ -17356,7 +17425,7 @@ type Phone struct {
 
 func (x *Phone) Reset() {
 	*x = Phone{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17368,7 +17437,7 @@ func (x *Phone) String() string {
 func (*Phone) ProtoMessage() {}
 
 func (x *Phone) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17381,7 +17450,7 @@ func (x *Phone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Phone.ProtoReflect.Descriptor instead.
 func (*Phone) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{176}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *Phone) GetNumber() string {
@@ -17408,7 +17477,7 @@ type Disclose struct {
 
 func (x *Disclose) Reset() {
 	*x = Disclose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17420,7 +17489,7 @@ func (x *Disclose) String() string {
 func (*Disclose) ProtoMessage() {}
 
 func (x *Disclose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17433,7 +17502,7 @@ func (x *Disclose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disclose.ProtoReflect.Descriptor instead.
 func (*Disclose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{177}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *Disclose) GetFlag() bool {
@@ -17465,7 +17534,7 @@ type AuthInfo struct {
 
 func (x *AuthInfo) Reset() {
 	*x = AuthInfo{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17477,7 +17546,7 @@ func (x *AuthInfo) String() string {
 func (*AuthInfo) ProtoMessage() {}
 
 func (x *AuthInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17490,7 +17559,7 @@ func (x *AuthInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthInfo.ProtoReflect.Descriptor instead.
 func (*AuthInfo) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{178}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *AuthInfo) GetSalt() []byte {
@@ -17533,7 +17602,7 @@ type AuthInfoFailure struct {
 
 func (x *AuthInfoFailure) Reset() {
 	*x = AuthInfoFailure{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17545,7 +17614,7 @@ func (x *AuthInfoFailure) String() string {
 func (*AuthInfoFailure) ProtoMessage() {}
 
 func (x *AuthInfoFailure) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17558,7 +17627,7 @@ func (x *AuthInfoFailure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthInfoFailure.ProtoReflect.Descriptor instead.
 func (*AuthInfoFailure) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{179}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *AuthInfoFailure) GetRoid() string {
@@ -17591,7 +17660,7 @@ type ContactCreate struct {
 
 func (x *ContactCreate) Reset() {
 	*x = ContactCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17603,7 +17672,7 @@ func (x *ContactCreate) String() string {
 func (*ContactCreate) ProtoMessage() {}
 
 func (x *ContactCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17616,7 +17685,7 @@ func (x *ContactCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactCreate.ProtoReflect.Descriptor instead.
 func (*ContactCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{180}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *ContactCreate) GetId() string {
@@ -17743,7 +17812,7 @@ type ContactUpdate struct {
 
 func (x *ContactUpdate) Reset() {
 	*x = ContactUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17755,7 +17824,7 @@ func (x *ContactUpdate) String() string {
 func (*ContactUpdate) ProtoMessage() {}
 
 func (x *ContactUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17768,7 +17837,7 @@ func (x *ContactUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactUpdate.ProtoReflect.Descriptor instead.
 func (*ContactUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{181}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *ContactUpdate) GetId() string {
@@ -17905,7 +17974,7 @@ type PostalInfoChange struct {
 
 func (x *PostalInfoChange) Reset() {
 	*x = PostalInfoChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17917,7 +17986,7 @@ func (x *PostalInfoChange) String() string {
 func (*PostalInfoChange) ProtoMessage() {}
 
 func (x *PostalInfoChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17930,7 +17999,7 @@ func (x *PostalInfoChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostalInfoChange.ProtoReflect.Descriptor instead.
 func (*PostalInfoChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{182}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *PostalInfoChange) GetType() string {
@@ -17981,7 +18050,7 @@ type Address struct {
 
 func (x *Address) Reset() {
 	*x = Address{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17993,7 +18062,7 @@ func (x *Address) String() string {
 func (*Address) ProtoMessage() {}
 
 func (x *Address) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18006,7 +18075,7 @@ func (x *Address) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Address.ProtoReflect.Descriptor instead.
 func (*Address) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{183}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *Address) GetStreet() []string {
@@ -18053,7 +18122,7 @@ type ContactDelete struct {
 
 func (x *ContactDelete) Reset() {
 	*x = ContactDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18065,7 +18134,7 @@ func (x *ContactDelete) String() string {
 func (*ContactDelete) ProtoMessage() {}
 
 func (x *ContactDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18078,7 +18147,7 @@ func (x *ContactDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactDelete.ProtoReflect.Descriptor instead.
 func (*ContactDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{184}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *ContactDelete) GetId() string {
@@ -18102,7 +18171,7 @@ type HostCreate struct {
 
 func (x *HostCreate) Reset() {
 	*x = HostCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18114,7 +18183,7 @@ func (x *HostCreate) String() string {
 func (*HostCreate) ProtoMessage() {}
 
 func (x *HostCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18127,7 +18196,7 @@ func (x *HostCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostCreate.ProtoReflect.Descriptor instead.
 func (*HostCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{185}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *HostCreate) GetName() string {
@@ -18185,7 +18254,7 @@ type HostUpdate struct {
 
 func (x *HostUpdate) Reset() {
 	*x = HostUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18197,7 +18266,7 @@ func (x *HostUpdate) String() string {
 func (*HostUpdate) ProtoMessage() {}
 
 func (x *HostUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18210,7 +18279,7 @@ func (x *HostUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostUpdate.ProtoReflect.Descriptor instead.
 func (*HostUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{186}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *HostUpdate) GetName() string {
@@ -18292,7 +18361,7 @@ type HostDelete struct {
 
 func (x *HostDelete) Reset() {
 	*x = HostDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18304,7 +18373,7 @@ func (x *HostDelete) String() string {
 func (*HostDelete) ProtoMessage() {}
 
 func (x *HostDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18317,7 +18386,7 @@ func (x *HostDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostDelete.ProtoReflect.Descriptor instead.
 func (*HostDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{187}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *HostDelete) GetName() string {
@@ -18338,7 +18407,7 @@ type HostReturn struct {
 
 func (x *HostReturn) Reset() {
 	*x = HostReturn{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18350,7 +18419,7 @@ func (x *HostReturn) String() string {
 func (*HostReturn) ProtoMessage() {}
 
 func (x *HostReturn) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18363,7 +18432,7 @@ func (x *HostReturn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostReturn.ProtoReflect.Descriptor instead.
 func (*HostReturn) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{188}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *HostReturn) GetName() string {
@@ -18384,7 +18453,7 @@ type DomainContact struct {
 
 func (x *DomainContact) Reset() {
 	*x = DomainContact{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18396,7 +18465,7 @@ func (x *DomainContact) String() string {
 func (*DomainContact) ProtoMessage() {}
 
 func (x *DomainContact) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18409,7 +18478,7 @@ func (x *DomainContact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainContact.ProtoReflect.Descriptor instead.
 func (*DomainContact) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{189}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *DomainContact) GetRole() string {
@@ -18441,7 +18510,7 @@ type DelegationSigner struct {
 
 func (x *DelegationSigner) Reset() {
 	*x = DelegationSigner{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18453,7 +18522,7 @@ func (x *DelegationSigner) String() string {
 func (*DelegationSigner) ProtoMessage() {}
 
 func (x *DelegationSigner) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18466,7 +18535,7 @@ func (x *DelegationSigner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationSigner.ProtoReflect.Descriptor instead.
 func (*DelegationSigner) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{190}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *DelegationSigner) GetKeyTag() uint32 {
@@ -18517,7 +18586,7 @@ type PublicKey struct {
 
 func (x *PublicKey) Reset() {
 	*x = PublicKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18529,7 +18598,7 @@ func (x *PublicKey) String() string {
 func (*PublicKey) ProtoMessage() {}
 
 func (x *PublicKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18542,7 +18611,7 @@ func (x *PublicKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicKey.ProtoReflect.Descriptor instead.
 func (*PublicKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{191}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *PublicKey) GetFlags() uint32 {
@@ -18585,7 +18654,7 @@ type HostAttribute struct {
 
 func (x *HostAttribute) Reset() {
 	*x = HostAttribute{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18597,7 +18666,7 @@ func (x *HostAttribute) String() string {
 func (*HostAttribute) ProtoMessage() {}
 
 func (x *HostAttribute) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18610,7 +18679,7 @@ func (x *HostAttribute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostAttribute.ProtoReflect.Descriptor instead.
 func (*HostAttribute) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{192}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *HostAttribute) GetName() string {
@@ -18662,7 +18731,7 @@ type DomainCreate struct {
 
 func (x *DomainCreate) Reset() {
 	*x = DomainCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18674,7 +18743,7 @@ func (x *DomainCreate) String() string {
 func (*DomainCreate) ProtoMessage() {}
 
 func (x *DomainCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18687,7 +18756,7 @@ func (x *DomainCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainCreate.ProtoReflect.Descriptor instead.
 func (*DomainCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{193}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *DomainCreate) GetName() string {
@@ -18864,7 +18933,7 @@ type DomainUpdate struct {
 
 func (x *DomainUpdate) Reset() {
 	*x = DomainUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18876,7 +18945,7 @@ func (x *DomainUpdate) String() string {
 func (*DomainUpdate) ProtoMessage() {}
 
 func (x *DomainUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18889,7 +18958,7 @@ func (x *DomainUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainUpdate.ProtoReflect.Descriptor instead.
 func (*DomainUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{194}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *DomainUpdate) GetName() string {
@@ -19048,7 +19117,7 @@ type DomainDelete struct {
 
 func (x *DomainDelete) Reset() {
 	*x = DomainDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19060,7 +19129,7 @@ func (x *DomainDelete) String() string {
 func (*DomainDelete) ProtoMessage() {}
 
 func (x *DomainDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19073,7 +19142,7 @@ func (x *DomainDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainDelete.ProtoReflect.Descriptor instead.
 func (*DomainDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{195}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *DomainDelete) GetName() string {
@@ -19097,7 +19166,7 @@ type DomainRenew struct {
 
 func (x *DomainRenew) Reset() {
 	*x = DomainRenew{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19109,7 +19178,7 @@ func (x *DomainRenew) String() string {
 func (*DomainRenew) ProtoMessage() {}
 
 func (x *DomainRenew) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19122,7 +19191,7 @@ func (x *DomainRenew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRenew.ProtoReflect.Descriptor instead.
 func (*DomainRenew) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{196}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{197}
 }
 
 func (x *DomainRenew) GetName() string {
@@ -19165,7 +19234,7 @@ type Fee struct {
 
 func (x *Fee) Reset() {
 	*x = Fee{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19177,7 +19246,7 @@ func (x *Fee) String() string {
 func (*Fee) ProtoMessage() {}
 
 func (x *Fee) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19190,7 +19259,7 @@ func (x *Fee) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fee.ProtoReflect.Descriptor instead.
 func (*Fee) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{197}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *Fee) GetAmountMinor() int64 {
@@ -19218,7 +19287,7 @@ type DomainRestoreRequest struct {
 
 func (x *DomainRestoreRequest) Reset() {
 	*x = DomainRestoreRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19230,7 +19299,7 @@ func (x *DomainRestoreRequest) String() string {
 func (*DomainRestoreRequest) ProtoMessage() {}
 
 func (x *DomainRestoreRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19243,7 +19312,7 @@ func (x *DomainRestoreRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRestoreRequest.ProtoReflect.Descriptor instead.
 func (*DomainRestoreRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{198}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *DomainRestoreRequest) GetName() string {
@@ -19277,7 +19346,7 @@ type DomainRestoreReport struct {
 
 func (x *DomainRestoreReport) Reset() {
 	*x = DomainRestoreReport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19289,7 +19358,7 @@ func (x *DomainRestoreReport) String() string {
 func (*DomainRestoreReport) ProtoMessage() {}
 
 func (x *DomainRestoreReport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19302,7 +19371,7 @@ func (x *DomainRestoreReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRestoreReport.ProtoReflect.Descriptor instead.
 func (*DomainRestoreReport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{199}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *DomainRestoreReport) GetName() string {
@@ -19375,7 +19444,7 @@ type Case struct {
 
 func (x *Case) Reset() {
 	*x = Case{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19387,7 +19456,7 @@ func (x *Case) String() string {
 func (*Case) ProtoMessage() {}
 
 func (x *Case) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19400,7 +19469,7 @@ func (x *Case) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Case.ProtoReflect.Descriptor instead.
 func (*Case) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{200}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *Case) GetType() string {
@@ -19437,7 +19506,7 @@ type DomainServerUpdate struct {
 
 func (x *DomainServerUpdate) Reset() {
 	*x = DomainServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19449,7 +19518,7 @@ func (x *DomainServerUpdate) String() string {
 func (*DomainServerUpdate) ProtoMessage() {}
 
 func (x *DomainServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19462,7 +19531,7 @@ func (x *DomainServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerUpdate.ProtoReflect.Descriptor instead.
 func (*DomainServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{201}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *DomainServerUpdate) GetName() string {
@@ -19507,7 +19576,7 @@ type DomainServerTransfer struct {
 
 func (x *DomainServerTransfer) Reset() {
 	*x = DomainServerTransfer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19519,7 +19588,7 @@ func (x *DomainServerTransfer) String() string {
 func (*DomainServerTransfer) ProtoMessage() {}
 
 func (x *DomainServerTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19532,7 +19601,7 @@ func (x *DomainServerTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerTransfer.ProtoReflect.Descriptor instead.
 func (*DomainServerTransfer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{202}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{203}
 }
 
 func (x *DomainServerTransfer) GetName() string {
@@ -19576,7 +19645,7 @@ type DomainServerDelete struct {
 
 func (x *DomainServerDelete) Reset() {
 	*x = DomainServerDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19588,7 +19657,7 @@ func (x *DomainServerDelete) String() string {
 func (*DomainServerDelete) ProtoMessage() {}
 
 func (x *DomainServerDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19601,7 +19670,7 @@ func (x *DomainServerDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerDelete.ProtoReflect.Descriptor instead.
 func (*DomainServerDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{203}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *DomainServerDelete) GetName() string {
@@ -19636,7 +19705,7 @@ type DomainServerRestore struct {
 
 func (x *DomainServerRestore) Reset() {
 	*x = DomainServerRestore{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19648,7 +19717,7 @@ func (x *DomainServerRestore) String() string {
 func (*DomainServerRestore) ProtoMessage() {}
 
 func (x *DomainServerRestore) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19661,7 +19730,7 @@ func (x *DomainServerRestore) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerRestore.ProtoReflect.Descriptor instead.
 func (*DomainServerRestore) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{204}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{205}
 }
 
 func (x *DomainServerRestore) GetName() string {
@@ -19693,7 +19762,7 @@ type DomainServerRenew struct {
 
 func (x *DomainServerRenew) Reset() {
 	*x = DomainServerRenew{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19705,7 +19774,7 @@ func (x *DomainServerRenew) String() string {
 func (*DomainServerRenew) ProtoMessage() {}
 
 func (x *DomainServerRenew) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19718,7 +19787,7 @@ func (x *DomainServerRenew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerRenew.ProtoReflect.Descriptor instead.
 func (*DomainServerRenew) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{205}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *DomainServerRenew) GetName() string {
@@ -19766,7 +19835,7 @@ type DomainServerSet struct {
 
 func (x *DomainServerSet) Reset() {
 	*x = DomainServerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19778,7 +19847,7 @@ func (x *DomainServerSet) String() string {
 func (*DomainServerSet) ProtoMessage() {}
 
 func (x *DomainServerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19791,7 +19860,7 @@ func (x *DomainServerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerSet.ProtoReflect.Descriptor instead.
 func (*DomainServerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{206}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{207}
 }
 
 func (x *DomainServerSet) GetName() string {
@@ -19845,7 +19914,7 @@ type NameServerSet struct {
 
 func (x *NameServerSet) Reset() {
 	*x = NameServerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19857,7 +19926,7 @@ func (x *NameServerSet) String() string {
 func (*NameServerSet) ProtoMessage() {}
 
 func (x *NameServerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19870,7 +19939,7 @@ func (x *NameServerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NameServerSet.ProtoReflect.Descriptor instead.
 func (*NameServerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{207}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *NameServerSet) GetNames() []string {
@@ -19889,7 +19958,7 @@ type DelegationSignerSet struct {
 
 func (x *DelegationSignerSet) Reset() {
 	*x = DelegationSignerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19901,7 +19970,7 @@ func (x *DelegationSignerSet) String() string {
 func (*DelegationSignerSet) ProtoMessage() {}
 
 func (x *DelegationSignerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19914,7 +19983,7 @@ func (x *DelegationSignerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationSignerSet.ProtoReflect.Descriptor instead.
 func (*DelegationSignerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{208}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{209}
 }
 
 func (x *DelegationSignerSet) GetRecords() []*DelegationSigner {
@@ -19940,7 +20009,7 @@ type RegistrarMove struct {
 
 func (x *RegistrarMove) Reset() {
 	*x = RegistrarMove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19952,7 +20021,7 @@ func (x *RegistrarMove) String() string {
 func (*RegistrarMove) ProtoMessage() {}
 
 func (x *RegistrarMove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19965,7 +20034,7 @@ func (x *RegistrarMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarMove.ProtoReflect.Descriptor instead.
 func (*RegistrarMove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{209}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{210}
 }
 
 func (x *RegistrarMove) GetId() string {
@@ -20023,7 +20092,7 @@ type PlanAction struct {
 
 func (x *PlanAction) Reset() {
 	*x = PlanAction{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20035,7 +20104,7 @@ func (x *PlanAction) String() string {
 func (*PlanAction) ProtoMessage() {}
 
 func (x *PlanAction) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20048,7 +20117,7 @@ func (x *PlanAction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanAction.ProtoReflect.Descriptor instead.
 func (*PlanAction) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{210}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{211}
 }
 
 func (x *PlanAction) GetBody() isPlanAction_Body {
@@ -20197,7 +20266,7 @@ type Undo struct {
 
 func (x *Undo) Reset() {
 	*x = Undo{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20209,7 +20278,7 @@ func (x *Undo) String() string {
 func (*Undo) ProtoMessage() {}
 
 func (x *Undo) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20222,7 +20291,7 @@ func (x *Undo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Undo.ProtoReflect.Descriptor instead.
 func (*Undo) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{211}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{212}
 }
 
 func (x *Undo) GetActor() string {
@@ -20265,7 +20334,7 @@ type PlanItem struct {
 
 func (x *PlanItem) Reset() {
 	*x = PlanItem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20277,7 +20346,7 @@ func (x *PlanItem) String() string {
 func (*PlanItem) ProtoMessage() {}
 
 func (x *PlanItem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20290,7 +20359,7 @@ func (x *PlanItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanItem.ProtoReflect.Descriptor instead.
 func (*PlanItem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{212}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{213}
 }
 
 func (x *PlanItem) GetKind() uint32 {
@@ -20352,7 +20421,7 @@ type LogPlace struct {
 
 func (x *LogPlace) Reset() {
 	*x = LogPlace{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20364,7 +20433,7 @@ func (x *LogPlace) String() string {
 func (*LogPlace) ProtoMessage() {}
 
 func (x *LogPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20377,7 +20446,7 @@ func (x *LogPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogPlace.ProtoReflect.Descriptor instead.
 func (*LogPlace) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{213}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{214}
 }
 
 func (x *LogPlace) GetIndex() uint64 {
@@ -20406,7 +20475,7 @@ type UndoPart struct {
 
 func (x *UndoPart) Reset() {
 	*x = UndoPart{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20418,7 +20487,7 @@ func (x *UndoPart) String() string {
 func (*UndoPart) ProtoMessage() {}
 
 func (x *UndoPart) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20431,7 +20500,7 @@ func (x *UndoPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UndoPart.ProtoReflect.Descriptor instead.
 func (*UndoPart) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{214}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *UndoPart) GetPart() string {
@@ -20469,7 +20538,7 @@ type PlanRemark struct {
 
 func (x *PlanRemark) Reset() {
 	*x = PlanRemark{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20481,7 +20550,7 @@ func (x *PlanRemark) String() string {
 func (*PlanRemark) ProtoMessage() {}
 
 func (x *PlanRemark) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20494,7 +20563,7 @@ func (x *PlanRemark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanRemark.ProtoReflect.Descriptor instead.
 func (*PlanRemark) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{215}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *PlanRemark) GetPart() string {
@@ -20530,7 +20599,7 @@ type PlanAdd struct {
 
 func (x *PlanAdd) Reset() {
 	*x = PlanAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20542,7 +20611,7 @@ func (x *PlanAdd) String() string {
 func (*PlanAdd) ProtoMessage() {}
 
 func (x *PlanAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20555,7 +20624,7 @@ func (x *PlanAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanAdd.ProtoReflect.Descriptor instead.
 func (*PlanAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{216}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{217}
 }
 
 func (x *PlanAdd) GetPlan() uint64 {
@@ -20597,7 +20666,7 @@ type PlanStart struct {
 
 func (x *PlanStart) Reset() {
 	*x = PlanStart{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20609,7 +20678,7 @@ func (x *PlanStart) String() string {
 func (*PlanStart) ProtoMessage() {}
 
 func (x *PlanStart) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20622,7 +20691,7 @@ func (x *PlanStart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanStart.ProtoReflect.Descriptor instead.
 func (*PlanStart) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{217}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{218}
 }
 
 func (x *PlanStart) GetPlan() uint64 {
@@ -20676,7 +20745,7 @@ type PlanStop struct {
 
 func (x *PlanStop) Reset() {
 	*x = PlanStop{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20688,7 +20757,7 @@ func (x *PlanStop) String() string {
 func (*PlanStop) ProtoMessage() {}
 
 func (x *PlanStop) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20701,7 +20770,7 @@ func (x *PlanStop) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanStop.ProtoReflect.Descriptor instead.
 func (*PlanStop) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{218}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{219}
 }
 
 func (x *PlanStop) GetPlan() uint64 {
@@ -20721,7 +20790,7 @@ type SurgeDismiss struct {
 
 func (x *SurgeDismiss) Reset() {
 	*x = SurgeDismiss{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20733,7 +20802,7 @@ func (x *SurgeDismiss) String() string {
 func (*SurgeDismiss) ProtoMessage() {}
 
 func (x *SurgeDismiss) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20746,7 +20815,7 @@ func (x *SurgeDismiss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SurgeDismiss.ProtoReflect.Descriptor instead.
 func (*SurgeDismiss) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{219}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{220}
 }
 
 func (x *SurgeDismiss) GetRegistrar() string {
@@ -20768,7 +20837,7 @@ type HostServerUpdate struct {
 
 func (x *HostServerUpdate) Reset() {
 	*x = HostServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20780,7 +20849,7 @@ func (x *HostServerUpdate) String() string {
 func (*HostServerUpdate) ProtoMessage() {}
 
 func (x *HostServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20793,7 +20862,7 @@ func (x *HostServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostServerUpdate.ProtoReflect.Descriptor instead.
 func (*HostServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{220}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{221}
 }
 
 func (x *HostServerUpdate) GetName() string {
@@ -20836,7 +20905,7 @@ type ContactServerUpdate struct {
 
 func (x *ContactServerUpdate) Reset() {
 	*x = ContactServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20848,7 +20917,7 @@ func (x *ContactServerUpdate) String() string {
 func (*ContactServerUpdate) ProtoMessage() {}
 
 func (x *ContactServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20861,7 +20930,7 @@ func (x *ContactServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactServerUpdate.ProtoReflect.Descriptor instead.
 func (*ContactServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{221}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{222}
 }
 
 func (x *ContactServerUpdate) GetId() string {
@@ -20905,7 +20974,7 @@ type TTL struct {
 
 func (x *TTL) Reset() {
 	*x = TTL{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20917,7 +20986,7 @@ func (x *TTL) String() string {
 func (*TTL) ProtoMessage() {}
 
 func (x *TTL) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20930,7 +20999,7 @@ func (x *TTL) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TTL.ProtoReflect.Descriptor instead.
 func (*TTL) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{222}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{223}
 }
 
 func (x *TTL) GetType() string {
@@ -20962,7 +21031,7 @@ type TTLBounds struct {
 
 func (x *TTLBounds) Reset() {
 	*x = TTLBounds{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20974,7 +21043,7 @@ func (x *TTLBounds) String() string {
 func (*TTLBounds) ProtoMessage() {}
 
 func (x *TTLBounds) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20987,7 +21056,7 @@ func (x *TTLBounds) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TTLBounds.ProtoReflect.Descriptor instead.
 func (*TTLBounds) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{223}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{224}
 }
 
 func (x *TTLBounds) GetType() string {
@@ -21030,7 +21099,7 @@ type AdditionalEmail struct {
 
 func (x *AdditionalEmail) Reset() {
 	*x = AdditionalEmail{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21042,7 +21111,7 @@ func (x *AdditionalEmail) String() string {
 func (*AdditionalEmail) ProtoMessage() {}
 
 func (x *AdditionalEmail) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21055,7 +21124,7 @@ func (x *AdditionalEmail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdditionalEmail.ProtoReflect.Descriptor instead.
 func (*AdditionalEmail) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{224}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{225}
 }
 
 func (x *AdditionalEmail) GetAddress() string {
@@ -21086,7 +21155,7 @@ type AuthProof struct {
 
 func (x *AuthProof) Reset() {
 	*x = AuthProof{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21098,7 +21167,7 @@ func (x *AuthProof) String() string {
 func (*AuthProof) ProtoMessage() {}
 
 func (x *AuthProof) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21111,7 +21180,7 @@ func (x *AuthProof) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthProof.ProtoReflect.Descriptor instead.
 func (*AuthProof) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{225}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{226}
 }
 
 func (x *AuthProof) GetRoid() string {
@@ -21149,7 +21218,7 @@ type DomainTransferRequest struct {
 
 func (x *DomainTransferRequest) Reset() {
 	*x = DomainTransferRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21161,7 +21230,7 @@ func (x *DomainTransferRequest) String() string {
 func (*DomainTransferRequest) ProtoMessage() {}
 
 func (x *DomainTransferRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21174,7 +21243,7 @@ func (x *DomainTransferRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferRequest.ProtoReflect.Descriptor instead.
 func (*DomainTransferRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{226}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{227}
 }
 
 func (x *DomainTransferRequest) GetName() string {
@@ -21221,7 +21290,7 @@ type DomainTransferApprove struct {
 
 func (x *DomainTransferApprove) Reset() {
 	*x = DomainTransferApprove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21233,7 +21302,7 @@ func (x *DomainTransferApprove) String() string {
 func (*DomainTransferApprove) ProtoMessage() {}
 
 func (x *DomainTransferApprove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21246,7 +21315,7 @@ func (x *DomainTransferApprove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferApprove.ProtoReflect.Descriptor instead.
 func (*DomainTransferApprove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{227}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{228}
 }
 
 func (x *DomainTransferApprove) GetName() string {
@@ -21265,7 +21334,7 @@ type DomainTransferReject struct {
 
 func (x *DomainTransferReject) Reset() {
 	*x = DomainTransferReject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21277,7 +21346,7 @@ func (x *DomainTransferReject) String() string {
 func (*DomainTransferReject) ProtoMessage() {}
 
 func (x *DomainTransferReject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21290,7 +21359,7 @@ func (x *DomainTransferReject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferReject.ProtoReflect.Descriptor instead.
 func (*DomainTransferReject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{228}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{229}
 }
 
 func (x *DomainTransferReject) GetName() string {
@@ -21309,7 +21378,7 @@ type DomainTransferCancel struct {
 
 func (x *DomainTransferCancel) Reset() {
 	*x = DomainTransferCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21321,7 +21390,7 @@ func (x *DomainTransferCancel) String() string {
 func (*DomainTransferCancel) ProtoMessage() {}
 
 func (x *DomainTransferCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21334,7 +21403,7 @@ func (x *DomainTransferCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferCancel.ProtoReflect.Descriptor instead.
 func (*DomainTransferCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{229}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{230}
 }
 
 func (x *DomainTransferCancel) GetName() string {
@@ -21354,7 +21423,7 @@ type ContactTransferRequest struct {
 
 func (x *ContactTransferRequest) Reset() {
 	*x = ContactTransferRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21366,7 +21435,7 @@ func (x *ContactTransferRequest) String() string {
 func (*ContactTransferRequest) ProtoMessage() {}
 
 func (x *ContactTransferRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21379,7 +21448,7 @@ func (x *ContactTransferRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferRequest.ProtoReflect.Descriptor instead.
 func (*ContactTransferRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{230}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{231}
 }
 
 func (x *ContactTransferRequest) GetId() string {
@@ -21405,7 +21474,7 @@ type ContactTransferApprove struct {
 
 func (x *ContactTransferApprove) Reset() {
 	*x = ContactTransferApprove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21417,7 +21486,7 @@ func (x *ContactTransferApprove) String() string {
 func (*ContactTransferApprove) ProtoMessage() {}
 
 func (x *ContactTransferApprove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21430,7 +21499,7 @@ func (x *ContactTransferApprove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferApprove.ProtoReflect.Descriptor instead.
 func (*ContactTransferApprove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{231}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{232}
 }
 
 func (x *ContactTransferApprove) GetId() string {
@@ -21449,7 +21518,7 @@ type ContactTransferReject struct {
 
 func (x *ContactTransferReject) Reset() {
 	*x = ContactTransferReject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21461,7 +21530,7 @@ func (x *ContactTransferReject) String() string {
 func (*ContactTransferReject) ProtoMessage() {}
 
 func (x *ContactTransferReject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21474,7 +21543,7 @@ func (x *ContactTransferReject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferReject.ProtoReflect.Descriptor instead.
 func (*ContactTransferReject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{232}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{233}
 }
 
 func (x *ContactTransferReject) GetId() string {
@@ -21493,7 +21562,7 @@ type ContactTransferCancel struct {
 
 func (x *ContactTransferCancel) Reset() {
 	*x = ContactTransferCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21505,7 +21574,7 @@ func (x *ContactTransferCancel) String() string {
 func (*ContactTransferCancel) ProtoMessage() {}
 
 func (x *ContactTransferCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21518,7 +21587,7 @@ func (x *ContactTransferCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferCancel.ProtoReflect.Descriptor instead.
 func (*ContactTransferCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{233}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{234}
 }
 
 func (x *ContactTransferCancel) GetId() string {
@@ -21545,7 +21614,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21557,7 +21626,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21570,7 +21639,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{234}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{235}
 }
 
 func (x *Transfer) GetStatus() uint32 {
@@ -21627,7 +21696,7 @@ type PollAck struct {
 
 func (x *PollAck) Reset() {
 	*x = PollAck{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21639,7 +21708,7 @@ func (x *PollAck) String() string {
 func (*PollAck) ProtoMessage() {}
 
 func (x *PollAck) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21652,7 +21721,7 @@ func (x *PollAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PollAck.ProtoReflect.Descriptor instead.
 func (*PollAck) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{235}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{236}
 }
 
 func (x *PollAck) GetSequence() uint64 {
@@ -21692,7 +21761,7 @@ type ZonePublish struct {
 
 func (x *ZonePublish) Reset() {
 	*x = ZonePublish{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21704,7 +21773,7 @@ func (x *ZonePublish) String() string {
 func (*ZonePublish) ProtoMessage() {}
 
 func (x *ZonePublish) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21717,7 +21786,7 @@ func (x *ZonePublish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZonePublish.ProtoReflect.Descriptor instead.
 func (*ZonePublish) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{236}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{237}
 }
 
 func (x *ZonePublish) GetTld() string {
@@ -21799,7 +21868,7 @@ type OwnerChange struct {
 
 func (x *OwnerChange) Reset() {
 	*x = OwnerChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21811,7 +21880,7 @@ func (x *OwnerChange) String() string {
 func (*OwnerChange) ProtoMessage() {}
 
 func (x *OwnerChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21824,7 +21893,7 @@ func (x *OwnerChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnerChange.ProtoReflect.Descriptor instead.
 func (*OwnerChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{237}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{238}
 }
 
 func (x *OwnerChange) GetOwner() string {
@@ -21888,7 +21957,7 @@ type OrgLink struct {
 
 func (x *OrgLink) Reset() {
 	*x = OrgLink{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21900,7 +21969,7 @@ func (x *OrgLink) String() string {
 func (*OrgLink) ProtoMessage() {}
 
 func (x *OrgLink) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21913,7 +21982,7 @@ func (x *OrgLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgLink.ProtoReflect.Descriptor instead.
 func (*OrgLink) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{238}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{239}
 }
 
 func (x *OrgLink) GetRole() string {
@@ -21942,7 +22011,7 @@ type OrgRole struct {
 
 func (x *OrgRole) Reset() {
 	*x = OrgRole{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21954,7 +22023,7 @@ func (x *OrgRole) String() string {
 func (*OrgRole) ProtoMessage() {}
 
 func (x *OrgRole) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21967,7 +22036,7 @@ func (x *OrgRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgRole.ProtoReflect.Descriptor instead.
 func (*OrgRole) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{239}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{240}
 }
 
 func (x *OrgRole) GetType() string {
@@ -22004,7 +22073,7 @@ type OrgContact struct {
 
 func (x *OrgContact) Reset() {
 	*x = OrgContact{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22016,7 +22085,7 @@ func (x *OrgContact) String() string {
 func (*OrgContact) ProtoMessage() {}
 
 func (x *OrgContact) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22029,7 +22098,7 @@ func (x *OrgContact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgContact.ProtoReflect.Descriptor instead.
 func (*OrgContact) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{240}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{241}
 }
 
 func (x *OrgContact) GetType() string {
@@ -22074,7 +22143,7 @@ type OrgCreate struct {
 
 func (x *OrgCreate) Reset() {
 	*x = OrgCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22086,7 +22155,7 @@ func (x *OrgCreate) String() string {
 func (*OrgCreate) ProtoMessage() {}
 
 func (x *OrgCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22099,7 +22168,7 @@ func (x *OrgCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgCreate.ProtoReflect.Descriptor instead.
 func (*OrgCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{241}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{242}
 }
 
 func (x *OrgCreate) GetId() string {
@@ -22204,7 +22273,7 @@ type OrgUpdate struct {
 
 func (x *OrgUpdate) Reset() {
 	*x = OrgUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22216,7 +22285,7 @@ func (x *OrgUpdate) String() string {
 func (*OrgUpdate) ProtoMessage() {}
 
 func (x *OrgUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22229,7 +22298,7 @@ func (x *OrgUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgUpdate.ProtoReflect.Descriptor instead.
 func (*OrgUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{242}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{243}
 }
 
 func (x *OrgUpdate) GetId() string {
@@ -22332,7 +22401,7 @@ type OrgDelete struct {
 
 func (x *OrgDelete) Reset() {
 	*x = OrgDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22344,7 +22413,7 @@ func (x *OrgDelete) String() string {
 func (*OrgDelete) ProtoMessage() {}
 
 func (x *OrgDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22357,7 +22426,7 @@ func (x *OrgDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgDelete.ProtoReflect.Descriptor instead.
 func (*OrgDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{243}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{244}
 }
 
 func (x *OrgDelete) GetId() string {
@@ -22379,7 +22448,7 @@ type OrgServerUpdate struct {
 
 func (x *OrgServerUpdate) Reset() {
 	*x = OrgServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[245]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22391,7 +22460,7 @@ func (x *OrgServerUpdate) String() string {
 func (*OrgServerUpdate) ProtoMessage() {}
 
 func (x *OrgServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[245]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22404,7 +22473,7 @@ func (x *OrgServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgServerUpdate.ProtoReflect.Descriptor instead.
 func (*OrgServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{244}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{245}
 }
 
 func (x *OrgServerUpdate) GetId() string {
@@ -22447,7 +22516,7 @@ type KeyrelayCreate struct {
 
 func (x *KeyrelayCreate) Reset() {
 	*x = KeyrelayCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[245]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[246]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22459,7 +22528,7 @@ func (x *KeyrelayCreate) String() string {
 func (*KeyrelayCreate) ProtoMessage() {}
 
 func (x *KeyrelayCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[245]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[246]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22472,7 +22541,7 @@ func (x *KeyrelayCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyrelayCreate.ProtoReflect.Descriptor instead.
 func (*KeyrelayCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{245}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{246}
 }
 
 func (x *KeyrelayCreate) GetName() string {
@@ -22509,7 +22578,7 @@ type RelayedKey struct {
 
 func (x *RelayedKey) Reset() {
 	*x = RelayedKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[246]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[247]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22521,7 +22590,7 @@ func (x *RelayedKey) String() string {
 func (*RelayedKey) ProtoMessage() {}
 
 func (x *RelayedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[246]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[247]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22534,7 +22603,7 @@ func (x *RelayedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RelayedKey.ProtoReflect.Descriptor instead.
 func (*RelayedKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{246}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{247}
 }
 
 func (x *RelayedKey) GetKey() *PublicKey {
@@ -22585,7 +22654,7 @@ type MaintenanceItem struct {
 
 func (x *MaintenanceItem) Reset() {
 	*x = MaintenanceItem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[247]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[248]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22597,7 +22666,7 @@ func (x *MaintenanceItem) String() string {
 func (*MaintenanceItem) ProtoMessage() {}
 
 func (x *MaintenanceItem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[247]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[248]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22610,7 +22679,7 @@ func (x *MaintenanceItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceItem.ProtoReflect.Descriptor instead.
 func (*MaintenanceItem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{247}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{248}
 }
 
 func (x *MaintenanceItem) GetName() string {
@@ -22717,7 +22786,7 @@ type MaintenanceText struct {
 
 func (x *MaintenanceText) Reset() {
 	*x = MaintenanceText{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[248]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[249]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22729,7 +22798,7 @@ func (x *MaintenanceText) String() string {
 func (*MaintenanceText) ProtoMessage() {}
 
 func (x *MaintenanceText) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[248]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[249]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22742,7 +22811,7 @@ func (x *MaintenanceText) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceText.ProtoReflect.Descriptor instead.
 func (*MaintenanceText) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{248}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{249}
 }
 
 func (x *MaintenanceText) GetText() string {
@@ -22778,7 +22847,7 @@ type MaintenanceSystem struct {
 
 func (x *MaintenanceSystem) Reset() {
 	*x = MaintenanceSystem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[249]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[250]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22790,7 +22859,7 @@ func (x *MaintenanceSystem) String() string {
 func (*MaintenanceSystem) ProtoMessage() {}
 
 func (x *MaintenanceSystem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[249]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[250]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22803,7 +22872,7 @@ func (x *MaintenanceSystem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceSystem.ProtoReflect.Descriptor instead.
 func (*MaintenanceSystem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{249}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{250}
 }
 
 func (x *MaintenanceSystem) GetName() string {
@@ -22838,7 +22907,7 @@ type MaintenanceIntervention struct {
 
 func (x *MaintenanceIntervention) Reset() {
 	*x = MaintenanceIntervention{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[250]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[251]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22850,7 +22919,7 @@ func (x *MaintenanceIntervention) String() string {
 func (*MaintenanceIntervention) ProtoMessage() {}
 
 func (x *MaintenanceIntervention) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[250]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[251]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22863,7 +22932,7 @@ func (x *MaintenanceIntervention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceIntervention.ProtoReflect.Descriptor instead.
 func (*MaintenanceIntervention) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{250}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{251}
 }
 
 func (x *MaintenanceIntervention) GetConnection() bool {
@@ -22891,7 +22960,7 @@ type MaintenanceCreate struct {
 
 func (x *MaintenanceCreate) Reset() {
 	*x = MaintenanceCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[251]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[252]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22903,7 +22972,7 @@ func (x *MaintenanceCreate) String() string {
 func (*MaintenanceCreate) ProtoMessage() {}
 
 func (x *MaintenanceCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[251]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[252]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22916,7 +22985,7 @@ func (x *MaintenanceCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceCreate.ProtoReflect.Descriptor instead.
 func (*MaintenanceCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{251}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{252}
 }
 
 func (x *MaintenanceCreate) GetRoid() string {
@@ -22946,7 +23015,7 @@ type MaintenanceUpdate struct {
 
 func (x *MaintenanceUpdate) Reset() {
 	*x = MaintenanceUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[252]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[253]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22958,7 +23027,7 @@ func (x *MaintenanceUpdate) String() string {
 func (*MaintenanceUpdate) ProtoMessage() {}
 
 func (x *MaintenanceUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[252]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[253]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22971,7 +23040,7 @@ func (x *MaintenanceUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceUpdate.ProtoReflect.Descriptor instead.
 func (*MaintenanceUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{252}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{253}
 }
 
 func (x *MaintenanceUpdate) GetId() string {
@@ -23004,7 +23073,7 @@ type MaintenanceCancel struct {
 
 func (x *MaintenanceCancel) Reset() {
 	*x = MaintenanceCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[253]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[254]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23016,7 +23085,7 @@ func (x *MaintenanceCancel) String() string {
 func (*MaintenanceCancel) ProtoMessage() {}
 
 func (x *MaintenanceCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[253]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[254]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23029,7 +23098,7 @@ func (x *MaintenanceCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceCancel.ProtoReflect.Descriptor instead.
 func (*MaintenanceCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{253}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{254}
 }
 
 func (x *MaintenanceCancel) GetId() string {
@@ -23050,7 +23119,7 @@ type LaunchPhaseName struct {
 
 func (x *LaunchPhaseName) Reset() {
 	*x = LaunchPhaseName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[254]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[255]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23062,7 +23131,7 @@ func (x *LaunchPhaseName) String() string {
 func (*LaunchPhaseName) ProtoMessage() {}
 
 func (x *LaunchPhaseName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[254]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[255]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23075,7 +23144,7 @@ func (x *LaunchPhaseName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchPhaseName.ProtoReflect.Descriptor instead.
 func (*LaunchPhaseName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{254}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{255}
 }
 
 func (x *LaunchPhaseName) GetType() string {
@@ -23110,7 +23179,7 @@ type LaunchPhase struct {
 
 func (x *LaunchPhase) Reset() {
 	*x = LaunchPhase{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[255]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[256]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23122,7 +23191,7 @@ func (x *LaunchPhase) String() string {
 func (*LaunchPhase) ProtoMessage() {}
 
 func (x *LaunchPhase) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[255]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[256]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23135,7 +23204,7 @@ func (x *LaunchPhase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchPhase.ProtoReflect.Descriptor instead.
 func (*LaunchPhase) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{255}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{256}
 }
 
 func (x *LaunchPhase) GetPhase() *LaunchPhaseName {
@@ -23207,7 +23276,7 @@ type ClaimsNotice struct {
 
 func (x *ClaimsNotice) Reset() {
 	*x = ClaimsNotice{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[256]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[257]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23219,7 +23288,7 @@ func (x *ClaimsNotice) String() string {
 func (*ClaimsNotice) ProtoMessage() {}
 
 func (x *ClaimsNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[256]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[257]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23232,7 +23301,7 @@ func (x *ClaimsNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimsNotice.ProtoReflect.Descriptor instead.
 func (*ClaimsNotice) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{256}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{257}
 }
 
 func (x *ClaimsNotice) GetId() string {
@@ -23276,7 +23345,7 @@ type LaunchCode struct {
 
 func (x *LaunchCode) Reset() {
 	*x = LaunchCode{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[257]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[258]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23288,7 +23357,7 @@ func (x *LaunchCode) String() string {
 func (*LaunchCode) ProtoMessage() {}
 
 func (x *LaunchCode) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[257]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[258]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23301,7 +23370,7 @@ func (x *LaunchCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchCode.ProtoReflect.Descriptor instead.
 func (*LaunchCode) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{257}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{258}
 }
 
 func (x *LaunchCode) GetCode() string {
@@ -23343,7 +23412,7 @@ type SignedMark struct {
 
 func (x *SignedMark) Reset() {
 	*x = SignedMark{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[258]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[259]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23355,7 +23424,7 @@ func (x *SignedMark) String() string {
 func (*SignedMark) ProtoMessage() {}
 
 func (x *SignedMark) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[258]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[259]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23368,7 +23437,7 @@ func (x *SignedMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedMark.ProtoReflect.Descriptor instead.
 func (*SignedMark) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{258}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{259}
 }
 
 func (x *SignedMark) GetId() string {
@@ -23438,7 +23507,7 @@ type TmchAuthority struct {
 
 func (x *TmchAuthority) Reset() {
 	*x = TmchAuthority{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[259]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[260]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23450,7 +23519,7 @@ func (x *TmchAuthority) String() string {
 func (*TmchAuthority) ProtoMessage() {}
 
 func (x *TmchAuthority) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[259]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[260]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23463,7 +23532,7 @@ func (x *TmchAuthority) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchAuthority.ProtoReflect.Descriptor instead.
 func (*TmchAuthority) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{259}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{260}
 }
 
 func (x *TmchAuthority) GetCertificate() []byte {
@@ -23485,7 +23554,7 @@ type TmchEntry struct {
 
 func (x *TmchEntry) Reset() {
 	*x = TmchEntry{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[260]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[261]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23497,7 +23566,7 @@ func (x *TmchEntry) String() string {
 func (*TmchEntry) ProtoMessage() {}
 
 func (x *TmchEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[260]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[261]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23510,7 +23579,7 @@ func (x *TmchEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchEntry.ProtoReflect.Descriptor instead.
 func (*TmchEntry) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{260}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{261}
 }
 
 func (x *TmchEntry) GetKey() string {
@@ -23560,7 +23629,7 @@ type TmchLoad struct {
 
 func (x *TmchLoad) Reset() {
 	*x = TmchLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[261]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[262]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23572,7 +23641,7 @@ func (x *TmchLoad) String() string {
 func (*TmchLoad) ProtoMessage() {}
 
 func (x *TmchLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[261]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[262]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23585,7 +23654,7 @@ func (x *TmchLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchLoad.ProtoReflect.Descriptor instead.
 func (*TmchLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{261}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{262}
 }
 
 func (x *TmchLoad) GetList() string {
@@ -23685,7 +23754,7 @@ type LordnStep struct {
 
 func (x *LordnStep) Reset() {
 	*x = LordnStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[262]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[263]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23697,7 +23766,7 @@ func (x *LordnStep) String() string {
 func (*LordnStep) ProtoMessage() {}
 
 func (x *LordnStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[262]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[263]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23710,7 +23779,7 @@ func (x *LordnStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnStep.ProtoReflect.Descriptor instead.
 func (*LordnStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{262}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{263}
 }
 
 func (x *LordnStep) GetTld() string {
@@ -23784,7 +23853,7 @@ type LordnDecide struct {
 
 func (x *LordnDecide) Reset() {
 	*x = LordnDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[263]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[264]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23796,7 +23865,7 @@ func (x *LordnDecide) String() string {
 func (*LordnDecide) ProtoMessage() {}
 
 func (x *LordnDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[263]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[264]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23809,7 +23878,7 @@ func (x *LordnDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnDecide.ProtoReflect.Descriptor instead.
 func (*LordnDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{263}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{264}
 }
 
 func (x *LordnDecide) GetTld() string {
@@ -23856,7 +23925,7 @@ type LaunchApplicationCreate struct {
 
 func (x *LaunchApplicationCreate) Reset() {
 	*x = LaunchApplicationCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[264]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[265]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23868,7 +23937,7 @@ func (x *LaunchApplicationCreate) String() string {
 func (*LaunchApplicationCreate) ProtoMessage() {}
 
 func (x *LaunchApplicationCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[264]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[265]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23881,7 +23950,7 @@ func (x *LaunchApplicationCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationCreate.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{264}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{265}
 }
 
 func (x *LaunchApplicationCreate) GetDomain() *DomainCreate {
@@ -23930,7 +23999,7 @@ type LaunchApplicationUpdate struct {
 
 func (x *LaunchApplicationUpdate) Reset() {
 	*x = LaunchApplicationUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[265]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[266]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23942,7 +24011,7 @@ func (x *LaunchApplicationUpdate) String() string {
 func (*LaunchApplicationUpdate) ProtoMessage() {}
 
 func (x *LaunchApplicationUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[265]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[266]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23955,7 +24024,7 @@ func (x *LaunchApplicationUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationUpdate.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{265}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{266}
 }
 
 func (x *LaunchApplicationUpdate) GetApplicationId() string {
@@ -23990,7 +24059,7 @@ type LaunchApplicationDelete struct {
 
 func (x *LaunchApplicationDelete) Reset() {
 	*x = LaunchApplicationDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[266]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[267]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24002,7 +24071,7 @@ func (x *LaunchApplicationDelete) String() string {
 func (*LaunchApplicationDelete) ProtoMessage() {}
 
 func (x *LaunchApplicationDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[266]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[267]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24015,7 +24084,7 @@ func (x *LaunchApplicationDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationDelete.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{266}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{267}
 }
 
 func (x *LaunchApplicationDelete) GetApplicationId() string {
@@ -24055,7 +24124,7 @@ type LaunchApplicationDecide struct {
 
 func (x *LaunchApplicationDecide) Reset() {
 	*x = LaunchApplicationDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[267]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[268]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24067,7 +24136,7 @@ func (x *LaunchApplicationDecide) String() string {
 func (*LaunchApplicationDecide) ProtoMessage() {}
 
 func (x *LaunchApplicationDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[267]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[268]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24080,7 +24149,7 @@ func (x *LaunchApplicationDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationDecide.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{267}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{268}
 }
 
 func (x *LaunchApplicationDecide) GetApplicationId() string {
@@ -24142,7 +24211,7 @@ type AllocationTokenCreate struct {
 
 func (x *AllocationTokenCreate) Reset() {
 	*x = AllocationTokenCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[268]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[269]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24154,7 +24223,7 @@ func (x *AllocationTokenCreate) String() string {
 func (*AllocationTokenCreate) ProtoMessage() {}
 
 func (x *AllocationTokenCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[268]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[269]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24167,7 +24236,7 @@ func (x *AllocationTokenCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokenCreate.ProtoReflect.Descriptor instead.
 func (*AllocationTokenCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{268}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{269}
 }
 
 func (x *AllocationTokenCreate) GetTokenSha256() []byte {
@@ -24263,7 +24332,7 @@ type AllocationTokenRevoke struct {
 
 func (x *AllocationTokenRevoke) Reset() {
 	*x = AllocationTokenRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[269]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[270]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24275,7 +24344,7 @@ func (x *AllocationTokenRevoke) String() string {
 func (*AllocationTokenRevoke) ProtoMessage() {}
 
 func (x *AllocationTokenRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[269]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[270]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24288,7 +24357,7 @@ func (x *AllocationTokenRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokenRevoke.ProtoReflect.Descriptor instead.
 func (*AllocationTokenRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{269}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{270}
 }
 
 func (x *AllocationTokenRevoke) GetTokenSha256() []byte {
@@ -24310,7 +24379,7 @@ type HostImport struct {
 
 func (x *HostImport) Reset() {
 	*x = HostImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[270]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[271]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24322,7 +24391,7 @@ func (x *HostImport) String() string {
 func (*HostImport) ProtoMessage() {}
 
 func (x *HostImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[270]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[271]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24335,7 +24404,7 @@ func (x *HostImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostImport.ProtoReflect.Descriptor instead.
 func (*HostImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{270}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{271}
 }
 
 func (x *HostImport) GetRegistrar() string {
@@ -24371,7 +24440,7 @@ type ObjectImport struct {
 
 func (x *ObjectImport) Reset() {
 	*x = ObjectImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[271]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[272]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24383,7 +24452,7 @@ func (x *ObjectImport) String() string {
 func (*ObjectImport) ProtoMessage() {}
 
 func (x *ObjectImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[271]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[272]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24396,7 +24465,7 @@ func (x *ObjectImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ObjectImport.ProtoReflect.Descriptor instead.
 func (*ObjectImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{271}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{272}
 }
 
 func (x *ObjectImport) GetObjects() []*ImportedObject {
@@ -24429,7 +24498,7 @@ type FollowedSource struct {
 
 func (x *FollowedSource) Reset() {
 	*x = FollowedSource{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[272]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[273]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24441,7 +24510,7 @@ func (x *FollowedSource) String() string {
 func (*FollowedSource) ProtoMessage() {}
 
 func (x *FollowedSource) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[272]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[273]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24454,7 +24523,7 @@ func (x *FollowedSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FollowedSource.ProtoReflect.Descriptor instead.
 func (*FollowedSource) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{272}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{273}
 }
 
 func (x *FollowedSource) GetTld() string {
@@ -24495,7 +24564,7 @@ type ImportFollow struct {
 
 func (x *ImportFollow) Reset() {
 	*x = ImportFollow{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[273]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[274]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24507,7 +24576,7 @@ func (x *ImportFollow) String() string {
 func (*ImportFollow) ProtoMessage() {}
 
 func (x *ImportFollow) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[273]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[274]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24520,7 +24589,7 @@ func (x *ImportFollow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportFollow.ProtoReflect.Descriptor instead.
 func (*ImportFollow) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{273}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{274}
 }
 
 func (x *ImportFollow) GetTld() string {
@@ -24553,7 +24622,7 @@ type ImportRun struct {
 
 func (x *ImportRun) Reset() {
 	*x = ImportRun{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[274]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[275]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24565,7 +24634,7 @@ func (x *ImportRun) String() string {
 func (*ImportRun) ProtoMessage() {}
 
 func (x *ImportRun) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[274]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[275]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24578,7 +24647,7 @@ func (x *ImportRun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportRun.ProtoReflect.Descriptor instead.
 func (*ImportRun) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{274}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{275}
 }
 
 func (x *ImportRun) GetTld() string {
@@ -24659,7 +24728,7 @@ type ImportFinish struct {
 
 func (x *ImportFinish) Reset() {
 	*x = ImportFinish{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[275]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[276]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24671,7 +24740,7 @@ func (x *ImportFinish) String() string {
 func (*ImportFinish) ProtoMessage() {}
 
 func (x *ImportFinish) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[275]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[276]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24684,7 +24753,7 @@ func (x *ImportFinish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportFinish.ProtoReflect.Descriptor instead.
 func (*ImportFinish) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{275}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{276}
 }
 
 func (x *ImportFinish) GetTld() string {
@@ -24786,7 +24855,7 @@ type ImportedObject struct {
 
 func (x *ImportedObject) Reset() {
 	*x = ImportedObject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[276]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[277]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24798,7 +24867,7 @@ func (x *ImportedObject) String() string {
 func (*ImportedObject) ProtoMessage() {}
 
 func (x *ImportedObject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[276]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[277]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24811,7 +24880,7 @@ func (x *ImportedObject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedObject.ProtoReflect.Descriptor instead.
 func (*ImportedObject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{276}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{277}
 }
 
 func (x *ImportedObject) GetKind() uint32 {
@@ -25101,7 +25170,7 @@ type ImportDryRun struct {
 
 func (x *ImportDryRun) Reset() {
 	*x = ImportDryRun{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[277]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[278]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25113,7 +25182,7 @@ func (x *ImportDryRun) String() string {
 func (*ImportDryRun) ProtoMessage() {}
 
 func (x *ImportDryRun) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[277]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[278]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25126,7 +25195,7 @@ func (x *ImportDryRun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportDryRun.ProtoReflect.Descriptor instead.
 func (*ImportDryRun) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{277}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{278}
 }
 
 func (x *ImportDryRun) GetMissingHosts() []string {
@@ -25166,7 +25235,7 @@ type ImportedCheck struct {
 
 func (x *ImportedCheck) Reset() {
 	*x = ImportedCheck{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[278]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[279]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25178,7 +25247,7 @@ func (x *ImportedCheck) String() string {
 func (*ImportedCheck) ProtoMessage() {}
 
 func (x *ImportedCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[278]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[279]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25191,7 +25260,7 @@ func (x *ImportedCheck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedCheck.ProtoReflect.Descriptor instead.
 func (*ImportedCheck) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{278}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{279}
 }
 
 func (x *ImportedCheck) GetField() string {
@@ -25261,7 +25330,7 @@ type ImportedDeadline struct {
 
 func (x *ImportedDeadline) Reset() {
 	*x = ImportedDeadline{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[279]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[280]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25273,7 +25342,7 @@ func (x *ImportedDeadline) String() string {
 func (*ImportedDeadline) ProtoMessage() {}
 
 func (x *ImportedDeadline) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[279]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[280]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25286,7 +25355,7 @@ func (x *ImportedDeadline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedDeadline.ProtoReflect.Descriptor instead.
 func (*ImportedDeadline) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{279}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{280}
 }
 
 func (x *ImportedDeadline) GetFields() []string {
@@ -25359,7 +25428,7 @@ type ImportedPeriod struct {
 
 func (x *ImportedPeriod) Reset() {
 	*x = ImportedPeriod{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[280]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[281]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25371,7 +25440,7 @@ func (x *ImportedPeriod) String() string {
 func (*ImportedPeriod) ProtoMessage() {}
 
 func (x *ImportedPeriod) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[280]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[281]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25384,7 +25453,7 @@ func (x *ImportedPeriod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedPeriod.ProtoReflect.Descriptor instead.
 func (*ImportedPeriod) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{280}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{281}
 }
 
 func (x *ImportedPeriod) GetStatus() string {
@@ -25420,7 +25489,7 @@ type ImportedPrices struct {
 
 func (x *ImportedPrices) Reset() {
 	*x = ImportedPrices{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[281]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[282]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25432,7 +25501,7 @@ func (x *ImportedPrices) String() string {
 func (*ImportedPrices) ProtoMessage() {}
 
 func (x *ImportedPrices) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[281]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[282]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25445,7 +25514,7 @@ func (x *ImportedPrices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedPrices.ProtoReflect.Descriptor instead.
 func (*ImportedPrices) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{281}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{282}
 }
 
 func (x *ImportedPrices) GetRenewMinor() int64 {
@@ -25501,7 +25570,7 @@ type DomainImport struct {
 
 func (x *DomainImport) Reset() {
 	*x = DomainImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[282]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[283]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25513,7 +25582,7 @@ func (x *DomainImport) String() string {
 func (*DomainImport) ProtoMessage() {}
 
 func (x *DomainImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[282]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[283]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25526,7 +25595,7 @@ func (x *DomainImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainImport.ProtoReflect.Descriptor instead.
 func (*DomainImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{282}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{283}
 }
 
 func (x *DomainImport) GetRegistrar() string {
@@ -25631,7 +25700,7 @@ type ImportedHost struct {
 
 func (x *ImportedHost) Reset() {
 	*x = ImportedHost{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[283]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[284]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25643,7 +25712,7 @@ func (x *ImportedHost) String() string {
 func (*ImportedHost) ProtoMessage() {}
 
 func (x *ImportedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[283]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[284]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25656,7 +25725,7 @@ func (x *ImportedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedHost.ProtoReflect.Descriptor instead.
 func (*ImportedHost) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{283}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{284}
 }
 
 func (x *ImportedHost) GetName() string {
@@ -25701,7 +25770,7 @@ type WebhookProgress_Report struct {
 
 func (x *WebhookProgress_Report) Reset() {
 	*x = WebhookProgress_Report{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[284]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[285]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25713,7 +25782,7 @@ func (x *WebhookProgress_Report) String() string {
 func (*WebhookProgress_Report) ProtoMessage() {}
 
 func (x *WebhookProgress_Report) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[284]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[285]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25816,7 +25885,7 @@ type EscrowStep_Count struct {
 
 func (x *EscrowStep_Count) Reset() {
 	*x = EscrowStep_Count{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[285]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[286]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25828,7 +25897,7 @@ func (x *EscrowStep_Count) String() string {
 func (*EscrowStep_Count) ProtoMessage() {}
 
 func (x *EscrowStep_Count) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[285]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[286]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25868,7 +25937,7 @@ type LordnStep_Result struct {
 
 func (x *LordnStep_Result) Reset() {
 	*x = LordnStep_Result{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[286]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[287]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25880,7 +25949,7 @@ func (x *LordnStep_Result) String() string {
 func (*LordnStep_Result) ProtoMessage() {}
 
 func (x *LordnStep_Result) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[286]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[287]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25893,7 +25962,7 @@ func (x *LordnStep_Result) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnStep_Result.ProtoReflect.Descriptor instead.
 func (*LordnStep_Result) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{262, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{263, 0}
 }
 
 func (x *LordnStep_Result) GetRoid() string {
@@ -25933,7 +26002,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"boot_epoch\x18\x02 \x01(\x04R\tbootEpoch\x12\x18\n" +
 	"\acounter\x18\x03 \x01(\x04R\acounter\x12\x19\n" +
 	"\bvia_node\x18\x04 \x01(\tR\aviaNode\x12\x17\n" +
-	"\x06digest\x18\xf8\x05 \x01(\x06R\x06digest\"\x8ej\n" +
+	"\x06digest\x18\xf8\x05 \x01(\x06R\x06digest\"\xdaj\n" +
 	"\aCommand\x12,\n" +
 	"\x05actor\x18\x01 \x01(\v2\x16.cadastre.fsm.v1.ActorR\x05actor\x129\n" +
 	"\n" +
@@ -26038,7 +26107,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"reportSent\x12I\n" +
 	"\x0fzone_ds_missing\x18\x84\x02 \x01(\v2\x1e.cadastre.fsm.v1.ZoneDSMissingH\x00R\rzoneDsMissing\x12?\n" +
 	"\vzone_walked\x18\xba. \x01(\v2\x1b.cadastre.fsm.v1.ZoneWalkedH\x00R\n" +
-	"zoneWalked\x12N\n" +
+	"zoneWalked\x12J\n" +
+	"\x10zone_ds_ttl_seen\x18\xbb. \x01(\v2\x1e.cadastre.fsm.v1.ZoneDSTTLSeenH\x00R\rzoneDsTtlSeen\x12N\n" +
 	"\x10disclosure_grant\x18\xfa\x01 \x01(\v2 .cadastre.fsm.v1.DisclosureGrantH\x00R\x0fdisclosureGrant\x12Q\n" +
 	"\x11disclosure_revoke\x18\xfb\x01 \x01(\v2!.cadastre.fsm.v1.DisclosureRevokeH\x00R\x10disclosureRevoke\x12Q\n" +
 	"\x11disclosure_record\x18\xfc\x01 \x01(\v2!.cadastre.fsm.v1.DisclosureRecordH\x00R\x10disclosureRecord\x12?\n" +
@@ -27309,7 +27379,11 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x02id\x18\x02 \x01(\tR\x02id\"1\n" +
 	"\rZoneDSMissing\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x0e\n" +
-	"\x02id\x18\x02 \x01(\tR\x02id\"p\n" +
+	"\x02id\x18\x02 \x01(\tR\x02id\"B\n" +
+	"\rZoneDSTTLSeen\x12\x10\n" +
+	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x1f\n" +
+	"\vttl_seconds\x18\x02 \x01(\rR\n" +
+	"ttlSeconds\"p\n" +
 	"\n" +
 	"ZoneWalked\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12:\n" +
@@ -28169,7 +28243,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 }
 
 var file_fsm_fsmpb_command_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 287)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 288)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(ActorKind)(0),                     // 0: cadastre.fsm.v1.ActorKind
 	(MailStep_Step)(0),                 // 1: cadastre.fsm.v1.MailStep.Step
@@ -28330,140 +28404,141 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*ZoneKeyMove)(nil),                // 156: cadastre.fsm.v1.ZoneKeyMove
 	(*ZoneKeyDSSeen)(nil),              // 157: cadastre.fsm.v1.ZoneKeyDSSeen
 	(*ZoneDSMissing)(nil),              // 158: cadastre.fsm.v1.ZoneDSMissing
-	(*ZoneWalked)(nil),                 // 159: cadastre.fsm.v1.ZoneWalked
-	(*ServerAddress)(nil),              // 160: cadastre.fsm.v1.ServerAddress
-	(*ZoneKeyRetire)(nil),              // 161: cadastre.fsm.v1.ZoneKeyRetire
-	(*ZoneHold)(nil),                   // 162: cadastre.fsm.v1.ZoneHold
-	(*ZoneRelease)(nil),                // 163: cadastre.fsm.v1.ZoneRelease
-	(*ZoneSerialRaise)(nil),            // 164: cadastre.fsm.v1.ZoneSerialRaise
-	(*ZoneDSGone)(nil),                 // 165: cadastre.fsm.v1.ZoneDSGone
-	(*ZoneKeyDSRemoved)(nil),           // 166: cadastre.fsm.v1.ZoneKeyDSRemoved
-	(*PremiumName)(nil),                // 167: cadastre.fsm.v1.PremiumName
-	(*PremiumLoad)(nil),                // 168: cadastre.fsm.v1.PremiumLoad
-	(*PremiumRemove)(nil),              // 169: cadastre.fsm.v1.PremiumRemove
-	(*IdentityNumber)(nil),             // 170: cadastre.fsm.v1.IdentityNumber
-	(*IDNTableLoad)(nil),               // 171: cadastre.fsm.v1.IDNTableLoad
-	(*IDNTableRemove)(nil),             // 172: cadastre.fsm.v1.IDNTableRemove
-	(*ReservedLoad)(nil),               // 173: cadastre.fsm.v1.ReservedLoad
-	(*ReservedRemove)(nil),             // 174: cadastre.fsm.v1.ReservedRemove
-	(*DSFollow)(nil),                   // 175: cadastre.fsm.v1.DSFollow
-	(*DSRollback)(nil),                 // 176: cadastre.fsm.v1.DSRollback
-	(*ServersFollow)(nil),              // 177: cadastre.fsm.v1.ServersFollow
-	(*OwnRecord)(nil),                  // 178: cadastre.fsm.v1.OwnRecord
-	(*ParkingPolicy)(nil),              // 179: cadastre.fsm.v1.ParkingPolicy
-	(*ApexServer)(nil),                 // 180: cadastre.fsm.v1.ApexServer
-	(*PostalInfo)(nil),                 // 181: cadastre.fsm.v1.PostalInfo
-	(*Phone)(nil),                      // 182: cadastre.fsm.v1.Phone
-	(*Disclose)(nil),                   // 183: cadastre.fsm.v1.Disclose
-	(*AuthInfo)(nil),                   // 184: cadastre.fsm.v1.AuthInfo
-	(*AuthInfoFailure)(nil),            // 185: cadastre.fsm.v1.AuthInfoFailure
-	(*ContactCreate)(nil),              // 186: cadastre.fsm.v1.ContactCreate
-	(*ContactUpdate)(nil),              // 187: cadastre.fsm.v1.ContactUpdate
-	(*PostalInfoChange)(nil),           // 188: cadastre.fsm.v1.PostalInfoChange
-	(*Address)(nil),                    // 189: cadastre.fsm.v1.Address
-	(*ContactDelete)(nil),              // 190: cadastre.fsm.v1.ContactDelete
-	(*HostCreate)(nil),                 // 191: cadastre.fsm.v1.HostCreate
-	(*HostUpdate)(nil),                 // 192: cadastre.fsm.v1.HostUpdate
-	(*HostDelete)(nil),                 // 193: cadastre.fsm.v1.HostDelete
-	(*HostReturn)(nil),                 // 194: cadastre.fsm.v1.HostReturn
-	(*DomainContact)(nil),              // 195: cadastre.fsm.v1.DomainContact
-	(*DelegationSigner)(nil),           // 196: cadastre.fsm.v1.DelegationSigner
-	(*PublicKey)(nil),                  // 197: cadastre.fsm.v1.PublicKey
-	(*HostAttribute)(nil),              // 198: cadastre.fsm.v1.HostAttribute
-	(*DomainCreate)(nil),               // 199: cadastre.fsm.v1.DomainCreate
-	(*DomainUpdate)(nil),               // 200: cadastre.fsm.v1.DomainUpdate
-	(*DomainDelete)(nil),               // 201: cadastre.fsm.v1.DomainDelete
-	(*DomainRenew)(nil),                // 202: cadastre.fsm.v1.DomainRenew
-	(*Fee)(nil),                        // 203: cadastre.fsm.v1.Fee
-	(*DomainRestoreRequest)(nil),       // 204: cadastre.fsm.v1.DomainRestoreRequest
-	(*DomainRestoreReport)(nil),        // 205: cadastre.fsm.v1.DomainRestoreReport
-	(*Case)(nil),                       // 206: cadastre.fsm.v1.Case
-	(*DomainServerUpdate)(nil),         // 207: cadastre.fsm.v1.DomainServerUpdate
-	(*DomainServerTransfer)(nil),       // 208: cadastre.fsm.v1.DomainServerTransfer
-	(*DomainServerDelete)(nil),         // 209: cadastre.fsm.v1.DomainServerDelete
-	(*DomainServerRestore)(nil),        // 210: cadastre.fsm.v1.DomainServerRestore
-	(*DomainServerRenew)(nil),          // 211: cadastre.fsm.v1.DomainServerRenew
-	(*DomainServerSet)(nil),            // 212: cadastre.fsm.v1.DomainServerSet
-	(*NameServerSet)(nil),              // 213: cadastre.fsm.v1.NameServerSet
-	(*DelegationSignerSet)(nil),        // 214: cadastre.fsm.v1.DelegationSignerSet
-	(*RegistrarMove)(nil),              // 215: cadastre.fsm.v1.RegistrarMove
-	(*PlanAction)(nil),                 // 216: cadastre.fsm.v1.PlanAction
-	(*Undo)(nil),                       // 217: cadastre.fsm.v1.Undo
-	(*PlanItem)(nil),                   // 218: cadastre.fsm.v1.PlanItem
-	(*LogPlace)(nil),                   // 219: cadastre.fsm.v1.LogPlace
-	(*UndoPart)(nil),                   // 220: cadastre.fsm.v1.UndoPart
-	(*PlanRemark)(nil),                 // 221: cadastre.fsm.v1.PlanRemark
-	(*PlanAdd)(nil),                    // 222: cadastre.fsm.v1.PlanAdd
-	(*PlanStart)(nil),                  // 223: cadastre.fsm.v1.PlanStart
-	(*PlanStop)(nil),                   // 224: cadastre.fsm.v1.PlanStop
-	(*SurgeDismiss)(nil),               // 225: cadastre.fsm.v1.SurgeDismiss
-	(*HostServerUpdate)(nil),           // 226: cadastre.fsm.v1.HostServerUpdate
-	(*ContactServerUpdate)(nil),        // 227: cadastre.fsm.v1.ContactServerUpdate
-	(*TTL)(nil),                        // 228: cadastre.fsm.v1.TTL
-	(*TTLBounds)(nil),                  // 229: cadastre.fsm.v1.TTLBounds
-	(*AdditionalEmail)(nil),            // 230: cadastre.fsm.v1.AdditionalEmail
-	(*AuthProof)(nil),                  // 231: cadastre.fsm.v1.AuthProof
-	(*DomainTransferRequest)(nil),      // 232: cadastre.fsm.v1.DomainTransferRequest
-	(*DomainTransferApprove)(nil),      // 233: cadastre.fsm.v1.DomainTransferApprove
-	(*DomainTransferReject)(nil),       // 234: cadastre.fsm.v1.DomainTransferReject
-	(*DomainTransferCancel)(nil),       // 235: cadastre.fsm.v1.DomainTransferCancel
-	(*ContactTransferRequest)(nil),     // 236: cadastre.fsm.v1.ContactTransferRequest
-	(*ContactTransferApprove)(nil),     // 237: cadastre.fsm.v1.ContactTransferApprove
-	(*ContactTransferReject)(nil),      // 238: cadastre.fsm.v1.ContactTransferReject
-	(*ContactTransferCancel)(nil),      // 239: cadastre.fsm.v1.ContactTransferCancel
-	(*Transfer)(nil),                   // 240: cadastre.fsm.v1.Transfer
-	(*PollAck)(nil),                    // 241: cadastre.fsm.v1.PollAck
-	(*ZonePublish)(nil),                // 242: cadastre.fsm.v1.ZonePublish
-	(*OwnerChange)(nil),                // 243: cadastre.fsm.v1.OwnerChange
-	(*OrgLink)(nil),                    // 244: cadastre.fsm.v1.OrgLink
-	(*OrgRole)(nil),                    // 245: cadastre.fsm.v1.OrgRole
-	(*OrgContact)(nil),                 // 246: cadastre.fsm.v1.OrgContact
-	(*OrgCreate)(nil),                  // 247: cadastre.fsm.v1.OrgCreate
-	(*OrgUpdate)(nil),                  // 248: cadastre.fsm.v1.OrgUpdate
-	(*OrgDelete)(nil),                  // 249: cadastre.fsm.v1.OrgDelete
-	(*OrgServerUpdate)(nil),            // 250: cadastre.fsm.v1.OrgServerUpdate
-	(*KeyrelayCreate)(nil),             // 251: cadastre.fsm.v1.KeyrelayCreate
-	(*RelayedKey)(nil),                 // 252: cadastre.fsm.v1.RelayedKey
-	(*MaintenanceItem)(nil),            // 253: cadastre.fsm.v1.MaintenanceItem
-	(*MaintenanceText)(nil),            // 254: cadastre.fsm.v1.MaintenanceText
-	(*MaintenanceSystem)(nil),          // 255: cadastre.fsm.v1.MaintenanceSystem
-	(*MaintenanceIntervention)(nil),    // 256: cadastre.fsm.v1.MaintenanceIntervention
-	(*MaintenanceCreate)(nil),          // 257: cadastre.fsm.v1.MaintenanceCreate
-	(*MaintenanceUpdate)(nil),          // 258: cadastre.fsm.v1.MaintenanceUpdate
-	(*MaintenanceCancel)(nil),          // 259: cadastre.fsm.v1.MaintenanceCancel
-	(*LaunchPhaseName)(nil),            // 260: cadastre.fsm.v1.LaunchPhaseName
-	(*LaunchPhase)(nil),                // 261: cadastre.fsm.v1.LaunchPhase
-	(*ClaimsNotice)(nil),               // 262: cadastre.fsm.v1.ClaimsNotice
-	(*LaunchCode)(nil),                 // 263: cadastre.fsm.v1.LaunchCode
-	(*SignedMark)(nil),                 // 264: cadastre.fsm.v1.SignedMark
-	(*TmchAuthority)(nil),              // 265: cadastre.fsm.v1.TmchAuthority
-	(*TmchEntry)(nil),                  // 266: cadastre.fsm.v1.TmchEntry
-	(*TmchLoad)(nil),                   // 267: cadastre.fsm.v1.TmchLoad
-	(*LordnStep)(nil),                  // 268: cadastre.fsm.v1.LordnStep
-	(*LordnDecide)(nil),                // 269: cadastre.fsm.v1.LordnDecide
-	(*LaunchApplicationCreate)(nil),    // 270: cadastre.fsm.v1.LaunchApplicationCreate
-	(*LaunchApplicationUpdate)(nil),    // 271: cadastre.fsm.v1.LaunchApplicationUpdate
-	(*LaunchApplicationDelete)(nil),    // 272: cadastre.fsm.v1.LaunchApplicationDelete
-	(*LaunchApplicationDecide)(nil),    // 273: cadastre.fsm.v1.LaunchApplicationDecide
-	(*AllocationTokenCreate)(nil),      // 274: cadastre.fsm.v1.AllocationTokenCreate
-	(*AllocationTokenRevoke)(nil),      // 275: cadastre.fsm.v1.AllocationTokenRevoke
-	(*HostImport)(nil),                 // 276: cadastre.fsm.v1.HostImport
-	(*ObjectImport)(nil),               // 277: cadastre.fsm.v1.ObjectImport
-	(*FollowedSource)(nil),             // 278: cadastre.fsm.v1.FollowedSource
-	(*ImportFollow)(nil),               // 279: cadastre.fsm.v1.ImportFollow
-	(*ImportRun)(nil),                  // 280: cadastre.fsm.v1.ImportRun
-	(*ImportFinish)(nil),               // 281: cadastre.fsm.v1.ImportFinish
-	(*ImportedObject)(nil),             // 282: cadastre.fsm.v1.ImportedObject
-	(*ImportDryRun)(nil),               // 283: cadastre.fsm.v1.ImportDryRun
-	(*ImportedCheck)(nil),              // 284: cadastre.fsm.v1.ImportedCheck
-	(*ImportedDeadline)(nil),           // 285: cadastre.fsm.v1.ImportedDeadline
-	(*ImportedPeriod)(nil),             // 286: cadastre.fsm.v1.ImportedPeriod
-	(*ImportedPrices)(nil),             // 287: cadastre.fsm.v1.ImportedPrices
-	(*DomainImport)(nil),               // 288: cadastre.fsm.v1.DomainImport
-	(*ImportedHost)(nil),               // 289: cadastre.fsm.v1.ImportedHost
-	(*WebhookProgress_Report)(nil),     // 290: cadastre.fsm.v1.WebhookProgress.Report
-	(*EscrowStep_Count)(nil),           // 291: cadastre.fsm.v1.EscrowStep.Count
-	(*LordnStep_Result)(nil),           // 292: cadastre.fsm.v1.LordnStep.Result
+	(*ZoneDSTTLSeen)(nil),              // 159: cadastre.fsm.v1.ZoneDSTTLSeen
+	(*ZoneWalked)(nil),                 // 160: cadastre.fsm.v1.ZoneWalked
+	(*ServerAddress)(nil),              // 161: cadastre.fsm.v1.ServerAddress
+	(*ZoneKeyRetire)(nil),              // 162: cadastre.fsm.v1.ZoneKeyRetire
+	(*ZoneHold)(nil),                   // 163: cadastre.fsm.v1.ZoneHold
+	(*ZoneRelease)(nil),                // 164: cadastre.fsm.v1.ZoneRelease
+	(*ZoneSerialRaise)(nil),            // 165: cadastre.fsm.v1.ZoneSerialRaise
+	(*ZoneDSGone)(nil),                 // 166: cadastre.fsm.v1.ZoneDSGone
+	(*ZoneKeyDSRemoved)(nil),           // 167: cadastre.fsm.v1.ZoneKeyDSRemoved
+	(*PremiumName)(nil),                // 168: cadastre.fsm.v1.PremiumName
+	(*PremiumLoad)(nil),                // 169: cadastre.fsm.v1.PremiumLoad
+	(*PremiumRemove)(nil),              // 170: cadastre.fsm.v1.PremiumRemove
+	(*IdentityNumber)(nil),             // 171: cadastre.fsm.v1.IdentityNumber
+	(*IDNTableLoad)(nil),               // 172: cadastre.fsm.v1.IDNTableLoad
+	(*IDNTableRemove)(nil),             // 173: cadastre.fsm.v1.IDNTableRemove
+	(*ReservedLoad)(nil),               // 174: cadastre.fsm.v1.ReservedLoad
+	(*ReservedRemove)(nil),             // 175: cadastre.fsm.v1.ReservedRemove
+	(*DSFollow)(nil),                   // 176: cadastre.fsm.v1.DSFollow
+	(*DSRollback)(nil),                 // 177: cadastre.fsm.v1.DSRollback
+	(*ServersFollow)(nil),              // 178: cadastre.fsm.v1.ServersFollow
+	(*OwnRecord)(nil),                  // 179: cadastre.fsm.v1.OwnRecord
+	(*ParkingPolicy)(nil),              // 180: cadastre.fsm.v1.ParkingPolicy
+	(*ApexServer)(nil),                 // 181: cadastre.fsm.v1.ApexServer
+	(*PostalInfo)(nil),                 // 182: cadastre.fsm.v1.PostalInfo
+	(*Phone)(nil),                      // 183: cadastre.fsm.v1.Phone
+	(*Disclose)(nil),                   // 184: cadastre.fsm.v1.Disclose
+	(*AuthInfo)(nil),                   // 185: cadastre.fsm.v1.AuthInfo
+	(*AuthInfoFailure)(nil),            // 186: cadastre.fsm.v1.AuthInfoFailure
+	(*ContactCreate)(nil),              // 187: cadastre.fsm.v1.ContactCreate
+	(*ContactUpdate)(nil),              // 188: cadastre.fsm.v1.ContactUpdate
+	(*PostalInfoChange)(nil),           // 189: cadastre.fsm.v1.PostalInfoChange
+	(*Address)(nil),                    // 190: cadastre.fsm.v1.Address
+	(*ContactDelete)(nil),              // 191: cadastre.fsm.v1.ContactDelete
+	(*HostCreate)(nil),                 // 192: cadastre.fsm.v1.HostCreate
+	(*HostUpdate)(nil),                 // 193: cadastre.fsm.v1.HostUpdate
+	(*HostDelete)(nil),                 // 194: cadastre.fsm.v1.HostDelete
+	(*HostReturn)(nil),                 // 195: cadastre.fsm.v1.HostReturn
+	(*DomainContact)(nil),              // 196: cadastre.fsm.v1.DomainContact
+	(*DelegationSigner)(nil),           // 197: cadastre.fsm.v1.DelegationSigner
+	(*PublicKey)(nil),                  // 198: cadastre.fsm.v1.PublicKey
+	(*HostAttribute)(nil),              // 199: cadastre.fsm.v1.HostAttribute
+	(*DomainCreate)(nil),               // 200: cadastre.fsm.v1.DomainCreate
+	(*DomainUpdate)(nil),               // 201: cadastre.fsm.v1.DomainUpdate
+	(*DomainDelete)(nil),               // 202: cadastre.fsm.v1.DomainDelete
+	(*DomainRenew)(nil),                // 203: cadastre.fsm.v1.DomainRenew
+	(*Fee)(nil),                        // 204: cadastre.fsm.v1.Fee
+	(*DomainRestoreRequest)(nil),       // 205: cadastre.fsm.v1.DomainRestoreRequest
+	(*DomainRestoreReport)(nil),        // 206: cadastre.fsm.v1.DomainRestoreReport
+	(*Case)(nil),                       // 207: cadastre.fsm.v1.Case
+	(*DomainServerUpdate)(nil),         // 208: cadastre.fsm.v1.DomainServerUpdate
+	(*DomainServerTransfer)(nil),       // 209: cadastre.fsm.v1.DomainServerTransfer
+	(*DomainServerDelete)(nil),         // 210: cadastre.fsm.v1.DomainServerDelete
+	(*DomainServerRestore)(nil),        // 211: cadastre.fsm.v1.DomainServerRestore
+	(*DomainServerRenew)(nil),          // 212: cadastre.fsm.v1.DomainServerRenew
+	(*DomainServerSet)(nil),            // 213: cadastre.fsm.v1.DomainServerSet
+	(*NameServerSet)(nil),              // 214: cadastre.fsm.v1.NameServerSet
+	(*DelegationSignerSet)(nil),        // 215: cadastre.fsm.v1.DelegationSignerSet
+	(*RegistrarMove)(nil),              // 216: cadastre.fsm.v1.RegistrarMove
+	(*PlanAction)(nil),                 // 217: cadastre.fsm.v1.PlanAction
+	(*Undo)(nil),                       // 218: cadastre.fsm.v1.Undo
+	(*PlanItem)(nil),                   // 219: cadastre.fsm.v1.PlanItem
+	(*LogPlace)(nil),                   // 220: cadastre.fsm.v1.LogPlace
+	(*UndoPart)(nil),                   // 221: cadastre.fsm.v1.UndoPart
+	(*PlanRemark)(nil),                 // 222: cadastre.fsm.v1.PlanRemark
+	(*PlanAdd)(nil),                    // 223: cadastre.fsm.v1.PlanAdd
+	(*PlanStart)(nil),                  // 224: cadastre.fsm.v1.PlanStart
+	(*PlanStop)(nil),                   // 225: cadastre.fsm.v1.PlanStop
+	(*SurgeDismiss)(nil),               // 226: cadastre.fsm.v1.SurgeDismiss
+	(*HostServerUpdate)(nil),           // 227: cadastre.fsm.v1.HostServerUpdate
+	(*ContactServerUpdate)(nil),        // 228: cadastre.fsm.v1.ContactServerUpdate
+	(*TTL)(nil),                        // 229: cadastre.fsm.v1.TTL
+	(*TTLBounds)(nil),                  // 230: cadastre.fsm.v1.TTLBounds
+	(*AdditionalEmail)(nil),            // 231: cadastre.fsm.v1.AdditionalEmail
+	(*AuthProof)(nil),                  // 232: cadastre.fsm.v1.AuthProof
+	(*DomainTransferRequest)(nil),      // 233: cadastre.fsm.v1.DomainTransferRequest
+	(*DomainTransferApprove)(nil),      // 234: cadastre.fsm.v1.DomainTransferApprove
+	(*DomainTransferReject)(nil),       // 235: cadastre.fsm.v1.DomainTransferReject
+	(*DomainTransferCancel)(nil),       // 236: cadastre.fsm.v1.DomainTransferCancel
+	(*ContactTransferRequest)(nil),     // 237: cadastre.fsm.v1.ContactTransferRequest
+	(*ContactTransferApprove)(nil),     // 238: cadastre.fsm.v1.ContactTransferApprove
+	(*ContactTransferReject)(nil),      // 239: cadastre.fsm.v1.ContactTransferReject
+	(*ContactTransferCancel)(nil),      // 240: cadastre.fsm.v1.ContactTransferCancel
+	(*Transfer)(nil),                   // 241: cadastre.fsm.v1.Transfer
+	(*PollAck)(nil),                    // 242: cadastre.fsm.v1.PollAck
+	(*ZonePublish)(nil),                // 243: cadastre.fsm.v1.ZonePublish
+	(*OwnerChange)(nil),                // 244: cadastre.fsm.v1.OwnerChange
+	(*OrgLink)(nil),                    // 245: cadastre.fsm.v1.OrgLink
+	(*OrgRole)(nil),                    // 246: cadastre.fsm.v1.OrgRole
+	(*OrgContact)(nil),                 // 247: cadastre.fsm.v1.OrgContact
+	(*OrgCreate)(nil),                  // 248: cadastre.fsm.v1.OrgCreate
+	(*OrgUpdate)(nil),                  // 249: cadastre.fsm.v1.OrgUpdate
+	(*OrgDelete)(nil),                  // 250: cadastre.fsm.v1.OrgDelete
+	(*OrgServerUpdate)(nil),            // 251: cadastre.fsm.v1.OrgServerUpdate
+	(*KeyrelayCreate)(nil),             // 252: cadastre.fsm.v1.KeyrelayCreate
+	(*RelayedKey)(nil),                 // 253: cadastre.fsm.v1.RelayedKey
+	(*MaintenanceItem)(nil),            // 254: cadastre.fsm.v1.MaintenanceItem
+	(*MaintenanceText)(nil),            // 255: cadastre.fsm.v1.MaintenanceText
+	(*MaintenanceSystem)(nil),          // 256: cadastre.fsm.v1.MaintenanceSystem
+	(*MaintenanceIntervention)(nil),    // 257: cadastre.fsm.v1.MaintenanceIntervention
+	(*MaintenanceCreate)(nil),          // 258: cadastre.fsm.v1.MaintenanceCreate
+	(*MaintenanceUpdate)(nil),          // 259: cadastre.fsm.v1.MaintenanceUpdate
+	(*MaintenanceCancel)(nil),          // 260: cadastre.fsm.v1.MaintenanceCancel
+	(*LaunchPhaseName)(nil),            // 261: cadastre.fsm.v1.LaunchPhaseName
+	(*LaunchPhase)(nil),                // 262: cadastre.fsm.v1.LaunchPhase
+	(*ClaimsNotice)(nil),               // 263: cadastre.fsm.v1.ClaimsNotice
+	(*LaunchCode)(nil),                 // 264: cadastre.fsm.v1.LaunchCode
+	(*SignedMark)(nil),                 // 265: cadastre.fsm.v1.SignedMark
+	(*TmchAuthority)(nil),              // 266: cadastre.fsm.v1.TmchAuthority
+	(*TmchEntry)(nil),                  // 267: cadastre.fsm.v1.TmchEntry
+	(*TmchLoad)(nil),                   // 268: cadastre.fsm.v1.TmchLoad
+	(*LordnStep)(nil),                  // 269: cadastre.fsm.v1.LordnStep
+	(*LordnDecide)(nil),                // 270: cadastre.fsm.v1.LordnDecide
+	(*LaunchApplicationCreate)(nil),    // 271: cadastre.fsm.v1.LaunchApplicationCreate
+	(*LaunchApplicationUpdate)(nil),    // 272: cadastre.fsm.v1.LaunchApplicationUpdate
+	(*LaunchApplicationDelete)(nil),    // 273: cadastre.fsm.v1.LaunchApplicationDelete
+	(*LaunchApplicationDecide)(nil),    // 274: cadastre.fsm.v1.LaunchApplicationDecide
+	(*AllocationTokenCreate)(nil),      // 275: cadastre.fsm.v1.AllocationTokenCreate
+	(*AllocationTokenRevoke)(nil),      // 276: cadastre.fsm.v1.AllocationTokenRevoke
+	(*HostImport)(nil),                 // 277: cadastre.fsm.v1.HostImport
+	(*ObjectImport)(nil),               // 278: cadastre.fsm.v1.ObjectImport
+	(*FollowedSource)(nil),             // 279: cadastre.fsm.v1.FollowedSource
+	(*ImportFollow)(nil),               // 280: cadastre.fsm.v1.ImportFollow
+	(*ImportRun)(nil),                  // 281: cadastre.fsm.v1.ImportRun
+	(*ImportFinish)(nil),               // 282: cadastre.fsm.v1.ImportFinish
+	(*ImportedObject)(nil),             // 283: cadastre.fsm.v1.ImportedObject
+	(*ImportDryRun)(nil),               // 284: cadastre.fsm.v1.ImportDryRun
+	(*ImportedCheck)(nil),              // 285: cadastre.fsm.v1.ImportedCheck
+	(*ImportedDeadline)(nil),           // 286: cadastre.fsm.v1.ImportedDeadline
+	(*ImportedPeriod)(nil),             // 287: cadastre.fsm.v1.ImportedPeriod
+	(*ImportedPrices)(nil),             // 288: cadastre.fsm.v1.ImportedPrices
+	(*DomainImport)(nil),               // 289: cadastre.fsm.v1.DomainImport
+	(*ImportedHost)(nil),               // 290: cadastre.fsm.v1.ImportedHost
+	(*WebhookProgress_Report)(nil),     // 291: cadastre.fsm.v1.WebhookProgress.Report
+	(*EscrowStep_Count)(nil),           // 292: cadastre.fsm.v1.EscrowStep.Count
+	(*LordnStep_Result)(nil),           // 293: cadastre.fsm.v1.LordnStep.Result
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	9,   // 0: cadastre.fsm.v1.Envelope.commands:type_name -> cadastre.fsm.v1.Command
@@ -28482,55 +28557,55 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	77,  // 13: cadastre.fsm.v1.Command.registrar_update:type_name -> cadastre.fsm.v1.RegistrarUpdate
 	75,  // 14: cadastre.fsm.v1.Command.registrar_test_pass:type_name -> cadastre.fsm.v1.RegistrarTestPass
 	79,  // 15: cadastre.fsm.v1.Command.tld_put:type_name -> cadastre.fsm.v1.TLDPut
-	186, // 16: cadastre.fsm.v1.Command.contact_create:type_name -> cadastre.fsm.v1.ContactCreate
-	187, // 17: cadastre.fsm.v1.Command.contact_update:type_name -> cadastre.fsm.v1.ContactUpdate
-	190, // 18: cadastre.fsm.v1.Command.contact_delete:type_name -> cadastre.fsm.v1.ContactDelete
-	191, // 19: cadastre.fsm.v1.Command.host_create:type_name -> cadastre.fsm.v1.HostCreate
-	192, // 20: cadastre.fsm.v1.Command.host_update:type_name -> cadastre.fsm.v1.HostUpdate
-	193, // 21: cadastre.fsm.v1.Command.host_delete:type_name -> cadastre.fsm.v1.HostDelete
-	199, // 22: cadastre.fsm.v1.Command.domain_create:type_name -> cadastre.fsm.v1.DomainCreate
-	200, // 23: cadastre.fsm.v1.Command.domain_update:type_name -> cadastre.fsm.v1.DomainUpdate
-	201, // 24: cadastre.fsm.v1.Command.domain_delete:type_name -> cadastre.fsm.v1.DomainDelete
-	202, // 25: cadastre.fsm.v1.Command.domain_renew:type_name -> cadastre.fsm.v1.DomainRenew
-	242, // 26: cadastre.fsm.v1.Command.zone_publish:type_name -> cadastre.fsm.v1.ZonePublish
-	232, // 27: cadastre.fsm.v1.Command.domain_transfer_request:type_name -> cadastre.fsm.v1.DomainTransferRequest
-	233, // 28: cadastre.fsm.v1.Command.domain_transfer_approve:type_name -> cadastre.fsm.v1.DomainTransferApprove
-	234, // 29: cadastre.fsm.v1.Command.domain_transfer_reject:type_name -> cadastre.fsm.v1.DomainTransferReject
-	235, // 30: cadastre.fsm.v1.Command.domain_transfer_cancel:type_name -> cadastre.fsm.v1.DomainTransferCancel
-	236, // 31: cadastre.fsm.v1.Command.contact_transfer_request:type_name -> cadastre.fsm.v1.ContactTransferRequest
-	237, // 32: cadastre.fsm.v1.Command.contact_transfer_approve:type_name -> cadastre.fsm.v1.ContactTransferApprove
-	238, // 33: cadastre.fsm.v1.Command.contact_transfer_reject:type_name -> cadastre.fsm.v1.ContactTransferReject
-	239, // 34: cadastre.fsm.v1.Command.contact_transfer_cancel:type_name -> cadastre.fsm.v1.ContactTransferCancel
-	241, // 35: cadastre.fsm.v1.Command.poll_ack:type_name -> cadastre.fsm.v1.PollAck
-	204, // 36: cadastre.fsm.v1.Command.domain_restore_request:type_name -> cadastre.fsm.v1.DomainRestoreRequest
-	205, // 37: cadastre.fsm.v1.Command.domain_restore_report:type_name -> cadastre.fsm.v1.DomainRestoreReport
+	187, // 16: cadastre.fsm.v1.Command.contact_create:type_name -> cadastre.fsm.v1.ContactCreate
+	188, // 17: cadastre.fsm.v1.Command.contact_update:type_name -> cadastre.fsm.v1.ContactUpdate
+	191, // 18: cadastre.fsm.v1.Command.contact_delete:type_name -> cadastre.fsm.v1.ContactDelete
+	192, // 19: cadastre.fsm.v1.Command.host_create:type_name -> cadastre.fsm.v1.HostCreate
+	193, // 20: cadastre.fsm.v1.Command.host_update:type_name -> cadastre.fsm.v1.HostUpdate
+	194, // 21: cadastre.fsm.v1.Command.host_delete:type_name -> cadastre.fsm.v1.HostDelete
+	200, // 22: cadastre.fsm.v1.Command.domain_create:type_name -> cadastre.fsm.v1.DomainCreate
+	201, // 23: cadastre.fsm.v1.Command.domain_update:type_name -> cadastre.fsm.v1.DomainUpdate
+	202, // 24: cadastre.fsm.v1.Command.domain_delete:type_name -> cadastre.fsm.v1.DomainDelete
+	203, // 25: cadastre.fsm.v1.Command.domain_renew:type_name -> cadastre.fsm.v1.DomainRenew
+	243, // 26: cadastre.fsm.v1.Command.zone_publish:type_name -> cadastre.fsm.v1.ZonePublish
+	233, // 27: cadastre.fsm.v1.Command.domain_transfer_request:type_name -> cadastre.fsm.v1.DomainTransferRequest
+	234, // 28: cadastre.fsm.v1.Command.domain_transfer_approve:type_name -> cadastre.fsm.v1.DomainTransferApprove
+	235, // 29: cadastre.fsm.v1.Command.domain_transfer_reject:type_name -> cadastre.fsm.v1.DomainTransferReject
+	236, // 30: cadastre.fsm.v1.Command.domain_transfer_cancel:type_name -> cadastre.fsm.v1.DomainTransferCancel
+	237, // 31: cadastre.fsm.v1.Command.contact_transfer_request:type_name -> cadastre.fsm.v1.ContactTransferRequest
+	238, // 32: cadastre.fsm.v1.Command.contact_transfer_approve:type_name -> cadastre.fsm.v1.ContactTransferApprove
+	239, // 33: cadastre.fsm.v1.Command.contact_transfer_reject:type_name -> cadastre.fsm.v1.ContactTransferReject
+	240, // 34: cadastre.fsm.v1.Command.contact_transfer_cancel:type_name -> cadastre.fsm.v1.ContactTransferCancel
+	242, // 35: cadastre.fsm.v1.Command.poll_ack:type_name -> cadastre.fsm.v1.PollAck
+	205, // 36: cadastre.fsm.v1.Command.domain_restore_request:type_name -> cadastre.fsm.v1.DomainRestoreRequest
+	206, // 37: cadastre.fsm.v1.Command.domain_restore_report:type_name -> cadastre.fsm.v1.DomainRestoreReport
 	78,  // 38: cadastre.fsm.v1.Command.registrar_password:type_name -> cadastre.fsm.v1.RegistrarPassword
-	207, // 39: cadastre.fsm.v1.Command.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
-	226, // 40: cadastre.fsm.v1.Command.host_server_update:type_name -> cadastre.fsm.v1.HostServerUpdate
-	227, // 41: cadastre.fsm.v1.Command.contact_server_update:type_name -> cadastre.fsm.v1.ContactServerUpdate
-	270, // 42: cadastre.fsm.v1.Command.launch_application_create:type_name -> cadastre.fsm.v1.LaunchApplicationCreate
-	271, // 43: cadastre.fsm.v1.Command.launch_application_update:type_name -> cadastre.fsm.v1.LaunchApplicationUpdate
-	272, // 44: cadastre.fsm.v1.Command.launch_application_delete:type_name -> cadastre.fsm.v1.LaunchApplicationDelete
-	273, // 45: cadastre.fsm.v1.Command.launch_application_decide:type_name -> cadastre.fsm.v1.LaunchApplicationDecide
-	274, // 46: cadastre.fsm.v1.Command.allocation_token_create:type_name -> cadastre.fsm.v1.AllocationTokenCreate
-	275, // 47: cadastre.fsm.v1.Command.allocation_token_revoke:type_name -> cadastre.fsm.v1.AllocationTokenRevoke
-	185, // 48: cadastre.fsm.v1.Command.auth_info_failure:type_name -> cadastre.fsm.v1.AuthInfoFailure
+	208, // 39: cadastre.fsm.v1.Command.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
+	227, // 40: cadastre.fsm.v1.Command.host_server_update:type_name -> cadastre.fsm.v1.HostServerUpdate
+	228, // 41: cadastre.fsm.v1.Command.contact_server_update:type_name -> cadastre.fsm.v1.ContactServerUpdate
+	271, // 42: cadastre.fsm.v1.Command.launch_application_create:type_name -> cadastre.fsm.v1.LaunchApplicationCreate
+	272, // 43: cadastre.fsm.v1.Command.launch_application_update:type_name -> cadastre.fsm.v1.LaunchApplicationUpdate
+	273, // 44: cadastre.fsm.v1.Command.launch_application_delete:type_name -> cadastre.fsm.v1.LaunchApplicationDelete
+	274, // 45: cadastre.fsm.v1.Command.launch_application_decide:type_name -> cadastre.fsm.v1.LaunchApplicationDecide
+	275, // 46: cadastre.fsm.v1.Command.allocation_token_create:type_name -> cadastre.fsm.v1.AllocationTokenCreate
+	276, // 47: cadastre.fsm.v1.Command.allocation_token_revoke:type_name -> cadastre.fsm.v1.AllocationTokenRevoke
+	186, // 48: cadastre.fsm.v1.Command.auth_info_failure:type_name -> cadastre.fsm.v1.AuthInfoFailure
 	66,  // 49: cadastre.fsm.v1.Command.feature_level_raise:type_name -> cadastre.fsm.v1.FeatureLevelRaise
-	247, // 50: cadastre.fsm.v1.Command.org_create:type_name -> cadastre.fsm.v1.OrgCreate
-	248, // 51: cadastre.fsm.v1.Command.org_update:type_name -> cadastre.fsm.v1.OrgUpdate
-	249, // 52: cadastre.fsm.v1.Command.org_delete:type_name -> cadastre.fsm.v1.OrgDelete
-	250, // 53: cadastre.fsm.v1.Command.org_server_update:type_name -> cadastre.fsm.v1.OrgServerUpdate
-	251, // 54: cadastre.fsm.v1.Command.keyrelay_create:type_name -> cadastre.fsm.v1.KeyrelayCreate
-	168, // 55: cadastre.fsm.v1.Command.premium_load:type_name -> cadastre.fsm.v1.PremiumLoad
-	169, // 56: cadastre.fsm.v1.Command.premium_remove:type_name -> cadastre.fsm.v1.PremiumRemove
-	171, // 57: cadastre.fsm.v1.Command.idn_table_load:type_name -> cadastre.fsm.v1.IDNTableLoad
-	172, // 58: cadastre.fsm.v1.Command.idn_table_remove:type_name -> cadastre.fsm.v1.IDNTableRemove
-	173, // 59: cadastre.fsm.v1.Command.reserved_load:type_name -> cadastre.fsm.v1.ReservedLoad
-	174, // 60: cadastre.fsm.v1.Command.reserved_remove:type_name -> cadastre.fsm.v1.ReservedRemove
-	194, // 61: cadastre.fsm.v1.Command.host_return:type_name -> cadastre.fsm.v1.HostReturn
-	257, // 62: cadastre.fsm.v1.Command.maintenance_create:type_name -> cadastre.fsm.v1.MaintenanceCreate
-	258, // 63: cadastre.fsm.v1.Command.maintenance_update:type_name -> cadastre.fsm.v1.MaintenanceUpdate
-	259, // 64: cadastre.fsm.v1.Command.maintenance_cancel:type_name -> cadastre.fsm.v1.MaintenanceCancel
+	248, // 50: cadastre.fsm.v1.Command.org_create:type_name -> cadastre.fsm.v1.OrgCreate
+	249, // 51: cadastre.fsm.v1.Command.org_update:type_name -> cadastre.fsm.v1.OrgUpdate
+	250, // 52: cadastre.fsm.v1.Command.org_delete:type_name -> cadastre.fsm.v1.OrgDelete
+	251, // 53: cadastre.fsm.v1.Command.org_server_update:type_name -> cadastre.fsm.v1.OrgServerUpdate
+	252, // 54: cadastre.fsm.v1.Command.keyrelay_create:type_name -> cadastre.fsm.v1.KeyrelayCreate
+	169, // 55: cadastre.fsm.v1.Command.premium_load:type_name -> cadastre.fsm.v1.PremiumLoad
+	170, // 56: cadastre.fsm.v1.Command.premium_remove:type_name -> cadastre.fsm.v1.PremiumRemove
+	172, // 57: cadastre.fsm.v1.Command.idn_table_load:type_name -> cadastre.fsm.v1.IDNTableLoad
+	173, // 58: cadastre.fsm.v1.Command.idn_table_remove:type_name -> cadastre.fsm.v1.IDNTableRemove
+	174, // 59: cadastre.fsm.v1.Command.reserved_load:type_name -> cadastre.fsm.v1.ReservedLoad
+	175, // 60: cadastre.fsm.v1.Command.reserved_remove:type_name -> cadastre.fsm.v1.ReservedRemove
+	195, // 61: cadastre.fsm.v1.Command.host_return:type_name -> cadastre.fsm.v1.HostReturn
+	258, // 62: cadastre.fsm.v1.Command.maintenance_create:type_name -> cadastre.fsm.v1.MaintenanceCreate
+	259, // 63: cadastre.fsm.v1.Command.maintenance_update:type_name -> cadastre.fsm.v1.MaintenanceUpdate
+	260, // 64: cadastre.fsm.v1.Command.maintenance_cancel:type_name -> cadastre.fsm.v1.MaintenanceCancel
 	61,  // 65: cadastre.fsm.v1.Command.node_update:type_name -> cadastre.fsm.v1.NodeUpdate
 	62,  // 66: cadastre.fsm.v1.Command.node_role:type_name -> cadastre.fsm.v1.NodeRole
 	64,  // 67: cadastre.fsm.v1.Command.trust_put:type_name -> cadastre.fsm.v1.TrustPut
@@ -28540,345 +28615,346 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	148, // 71: cadastre.fsm.v1.Command.zone_key_add:type_name -> cadastre.fsm.v1.ZoneKeyAdd
 	155, // 72: cadastre.fsm.v1.Command.zone_key_step:type_name -> cadastre.fsm.v1.ZoneKeyStep
 	157, // 73: cadastre.fsm.v1.Command.zone_key_ds_seen:type_name -> cadastre.fsm.v1.ZoneKeyDSSeen
-	161, // 74: cadastre.fsm.v1.Command.zone_key_retire:type_name -> cadastre.fsm.v1.ZoneKeyRetire
-	162, // 75: cadastre.fsm.v1.Command.zone_hold:type_name -> cadastre.fsm.v1.ZoneHold
-	163, // 76: cadastre.fsm.v1.Command.zone_release:type_name -> cadastre.fsm.v1.ZoneRelease
-	165, // 77: cadastre.fsm.v1.Command.zone_ds_gone:type_name -> cadastre.fsm.v1.ZoneDSGone
-	166, // 78: cadastre.fsm.v1.Command.zone_key_ds_removed:type_name -> cadastre.fsm.v1.ZoneKeyDSRemoved
-	164, // 79: cadastre.fsm.v1.Command.zone_serial_raise:type_name -> cadastre.fsm.v1.ZoneSerialRaise
+	162, // 74: cadastre.fsm.v1.Command.zone_key_retire:type_name -> cadastre.fsm.v1.ZoneKeyRetire
+	163, // 75: cadastre.fsm.v1.Command.zone_hold:type_name -> cadastre.fsm.v1.ZoneHold
+	164, // 76: cadastre.fsm.v1.Command.zone_release:type_name -> cadastre.fsm.v1.ZoneRelease
+	166, // 77: cadastre.fsm.v1.Command.zone_ds_gone:type_name -> cadastre.fsm.v1.ZoneDSGone
+	167, // 78: cadastre.fsm.v1.Command.zone_key_ds_removed:type_name -> cadastre.fsm.v1.ZoneKeyDSRemoved
+	165, // 79: cadastre.fsm.v1.Command.zone_serial_raise:type_name -> cadastre.fsm.v1.ZoneSerialRaise
 	149, // 80: cadastre.fsm.v1.Command.zone_key_import:type_name -> cadastre.fsm.v1.ZoneKeyImport
 	151, // 81: cadastre.fsm.v1.Command.numbers_raise:type_name -> cadastre.fsm.v1.NumbersRaise
 	153, // 82: cadastre.fsm.v1.Command.periods_resume:type_name -> cadastre.fsm.v1.PeriodsResume
 	150, // 83: cadastre.fsm.v1.Command.zone_keys_adopt:type_name -> cadastre.fsm.v1.ZoneKeysAdopt
 	71,  // 84: cadastre.fsm.v1.Command.report_sent:type_name -> cadastre.fsm.v1.ReportSent
 	158, // 85: cadastre.fsm.v1.Command.zone_ds_missing:type_name -> cadastre.fsm.v1.ZoneDSMissing
-	159, // 86: cadastre.fsm.v1.Command.zone_walked:type_name -> cadastre.fsm.v1.ZoneWalked
-	143, // 87: cadastre.fsm.v1.Command.disclosure_grant:type_name -> cadastre.fsm.v1.DisclosureGrant
-	145, // 88: cadastre.fsm.v1.Command.disclosure_revoke:type_name -> cadastre.fsm.v1.DisclosureRevoke
-	146, // 89: cadastre.fsm.v1.Command.disclosure_record:type_name -> cadastre.fsm.v1.DisclosureRecord
-	124, // 90: cadastre.fsm.v1.Command.escrow_send:type_name -> cadastre.fsm.v1.EscrowSend
-	133, // 91: cadastre.fsm.v1.Command.escrow_step:type_name -> cadastre.fsm.v1.EscrowStep
-	276, // 92: cadastre.fsm.v1.Command.host_import:type_name -> cadastre.fsm.v1.HostImport
-	288, // 93: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
-	277, // 94: cadastre.fsm.v1.Command.object_import:type_name -> cadastre.fsm.v1.ObjectImport
-	279, // 95: cadastre.fsm.v1.Command.import_follow:type_name -> cadastre.fsm.v1.ImportFollow
-	280, // 96: cadastre.fsm.v1.Command.import_run:type_name -> cadastre.fsm.v1.ImportRun
-	281, // 97: cadastre.fsm.v1.Command.import_finish:type_name -> cadastre.fsm.v1.ImportFinish
-	208, // 98: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
-	209, // 99: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
-	212, // 100: cadastre.fsm.v1.Command.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
-	215, // 101: cadastre.fsm.v1.Command.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
-	222, // 102: cadastre.fsm.v1.Command.plan_add:type_name -> cadastre.fsm.v1.PlanAdd
-	223, // 103: cadastre.fsm.v1.Command.plan_start:type_name -> cadastre.fsm.v1.PlanStart
-	223, // 104: cadastre.fsm.v1.Command.undo:type_name -> cadastre.fsm.v1.PlanStart
-	224, // 105: cadastre.fsm.v1.Command.plan_stop:type_name -> cadastre.fsm.v1.PlanStop
-	225, // 106: cadastre.fsm.v1.Command.surge_dismiss:type_name -> cadastre.fsm.v1.SurgeDismiss
-	120, // 107: cadastre.fsm.v1.Command.tld_remove:type_name -> cadastre.fsm.v1.TLDRemove
-	80,  // 108: cadastre.fsm.v1.Command.person_set:type_name -> cadastre.fsm.v1.PersonSet
-	119, // 109: cadastre.fsm.v1.Command.person_remove:type_name -> cadastre.fsm.v1.PersonRemove
-	48,  // 110: cadastre.fsm.v1.Command.session_open:type_name -> cadastre.fsm.v1.SessionOpen
-	49,  // 111: cadastre.fsm.v1.Command.session_use:type_name -> cadastre.fsm.v1.SessionUse
-	50,  // 112: cadastre.fsm.v1.Command.login_end:type_name -> cadastre.fsm.v1.LoginEnd
-	51,  // 113: cadastre.fsm.v1.Command.login_refuse:type_name -> cadastre.fsm.v1.LoginRefuse
-	52,  // 114: cadastre.fsm.v1.Command.passkey_add:type_name -> cadastre.fsm.v1.PasskeyAdd
-	53,  // 115: cadastre.fsm.v1.Command.api_token_create:type_name -> cadastre.fsm.v1.APITokenCreate
-	54,  // 116: cadastre.fsm.v1.Command.api_token_revoke:type_name -> cadastre.fsm.v1.APITokenRevoke
-	55,  // 117: cadastre.fsm.v1.Command.api_tokens_resume:type_name -> cadastre.fsm.v1.APITokensResume
-	115, // 118: cadastre.fsm.v1.Command.approval_rules:type_name -> cadastre.fsm.v1.ApprovalRules
-	116, // 119: cadastre.fsm.v1.Command.approval_decide:type_name -> cadastre.fsm.v1.ApprovalDecide
-	118, // 120: cadastre.fsm.v1.Command.call_propose:type_name -> cadastre.fsm.v1.CallPropose
-	117, // 121: cadastre.fsm.v1.Command.call_end:type_name -> cadastre.fsm.v1.CallEnd
-	82,  // 122: cadastre.fsm.v1.Command.case_open:type_name -> cadastre.fsm.v1.CaseOpen
-	83,  // 123: cadastre.fsm.v1.Command.case_act:type_name -> cadastre.fsm.v1.CaseAct
-	113, // 124: cadastre.fsm.v1.Command.case_close:type_name -> cadastre.fsm.v1.CaseClose
-	84,  // 125: cadastre.fsm.v1.Command.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
-	85,  // 126: cadastre.fsm.v1.Command.domain_unlock:type_name -> cadastre.fsm.v1.DomainUnlock
-	87,  // 127: cadastre.fsm.v1.Command.contact_disclose:type_name -> cadastre.fsm.v1.ContactDisclose
-	86,  // 128: cadastre.fsm.v1.Command.freeze:type_name -> cadastre.fsm.v1.Freeze
-	88,  // 129: cadastre.fsm.v1.Command.note_add:type_name -> cadastre.fsm.v1.NoteAdd
-	125, // 130: cadastre.fsm.v1.Command.outbox_lease:type_name -> cadastre.fsm.v1.OutboxLease
-	126, // 131: cadastre.fsm.v1.Command.outbox_hold:type_name -> cadastre.fsm.v1.OutboxHold
-	129, // 132: cadastre.fsm.v1.Command.webhook_set:type_name -> cadastre.fsm.v1.WebhookSet
-	130, // 133: cadastre.fsm.v1.Command.webhook_remove:type_name -> cadastre.fsm.v1.WebhookName
-	130, // 134: cadastre.fsm.v1.Command.webhook_test:type_name -> cadastre.fsm.v1.WebhookName
-	131, // 135: cadastre.fsm.v1.Command.webhook_progress:type_name -> cadastre.fsm.v1.WebhookProgress
-	265, // 136: cadastre.fsm.v1.Command.tmch_authority:type_name -> cadastre.fsm.v1.TmchAuthority
-	267, // 137: cadastre.fsm.v1.Command.tmch_load:type_name -> cadastre.fsm.v1.TmchLoad
-	268, // 138: cadastre.fsm.v1.Command.lordn_step:type_name -> cadastre.fsm.v1.LordnStep
-	269, // 139: cadastre.fsm.v1.Command.lordn_decide:type_name -> cadastre.fsm.v1.LordnDecide
-	89,  // 140: cadastre.fsm.v1.Command.contact_verify:type_name -> cadastre.fsm.v1.ContactVerify
-	141, // 141: cadastre.fsm.v1.Command.delegation_report:type_name -> cadastre.fsm.v1.DelegationReport
-	41,  // 142: cadastre.fsm.v1.Command.contact_erase:type_name -> cadastre.fsm.v1.ContactErase
-	44,  // 143: cadastre.fsm.v1.Command.erasure_repeat:type_name -> cadastre.fsm.v1.ErasureRepeat
-	47,  // 144: cadastre.fsm.v1.Command.retention_set:type_name -> cadastre.fsm.v1.RetentionSet
-	43,  // 145: cadastre.fsm.v1.Command.text_erase:type_name -> cadastre.fsm.v1.TextErase
-	16,  // 146: cadastre.fsm.v1.Command.billing_book:type_name -> cadastre.fsm.v1.BillingBook
-	25,  // 147: cadastre.fsm.v1.Command.billing_settings:type_name -> cadastre.fsm.v1.BillingSettings
-	26,  // 148: cadastre.fsm.v1.Command.billing_close:type_name -> cadastre.fsm.v1.BillingClose
-	39,  // 149: cadastre.fsm.v1.Command.billing_resume:type_name -> cadastre.fsm.v1.BillingResume
-	28,  // 150: cadastre.fsm.v1.Command.billing_import:type_name -> cadastre.fsm.v1.BillingImport
-	32,  // 151: cadastre.fsm.v1.Command.billing_decide:type_name -> cadastre.fsm.v1.BillingDecide
-	34,  // 152: cadastre.fsm.v1.Command.billing_waive:type_name -> cadastre.fsm.v1.BillingWaive
-	35,  // 153: cadastre.fsm.v1.Command.billing_release:type_name -> cadastre.fsm.v1.BillingRelease
-	36,  // 154: cadastre.fsm.v1.Command.billing_request:type_name -> cadastre.fsm.v1.BillingRequest
-	38,  // 155: cadastre.fsm.v1.Command.portal_renew:type_name -> cadastre.fsm.v1.PortalRenew
-	37,  // 156: cadastre.fsm.v1.Command.customer_join:type_name -> cadastre.fsm.v1.CustomerJoin
-	114, // 157: cadastre.fsm.v1.Command.case_release:type_name -> cadastre.fsm.v1.CaseRelease
-	210, // 158: cadastre.fsm.v1.Command.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
-	211, // 159: cadastre.fsm.v1.Command.domain_server_renew:type_name -> cadastre.fsm.v1.DomainServerRenew
-	91,  // 160: cadastre.fsm.v1.Command.contact_verification_request:type_name -> cadastre.fsm.v1.ContactVerificationRequest
-	107, // 161: cadastre.fsm.v1.Command.data_request_add:type_name -> cadastre.fsm.v1.DataRequestAdd
-	108, // 162: cadastre.fsm.v1.Command.data_request_answer:type_name -> cadastre.fsm.v1.DataRequestAnswer
-	109, // 163: cadastre.fsm.v1.Command.abuse_report_add:type_name -> cadastre.fsm.v1.AbuseReportAdd
-	110, // 164: cadastre.fsm.v1.Command.abuse_report_decide:type_name -> cadastre.fsm.v1.AbuseReportDecide
-	112, // 165: cadastre.fsm.v1.Command.abuse_report_erase:type_name -> cadastre.fsm.v1.AbuseReportErase
-	111, // 166: cadastre.fsm.v1.Command.abuse_reports_dismiss:type_name -> cadastre.fsm.v1.AbuseReportsDismiss
-	175, // 167: cadastre.fsm.v1.Command.ds_follow:type_name -> cadastre.fsm.v1.DSFollow
-	176, // 168: cadastre.fsm.v1.Command.ds_rollback:type_name -> cadastre.fsm.v1.DSRollback
-	177, // 169: cadastre.fsm.v1.Command.servers_follow:type_name -> cadastre.fsm.v1.ServersFollow
-	10,  // 170: cadastre.fsm.v1.Command.secret_end:type_name -> cadastre.fsm.v1.SecretEnd
-	11,  // 171: cadastre.fsm.v1.Command.answer_keep:type_name -> cadastre.fsm.v1.AnswerKeep
-	92,  // 172: cadastre.fsm.v1.Command.mail_step:type_name -> cadastre.fsm.v1.MailStep
-	94,  // 173: cadastre.fsm.v1.Command.mail_set:type_name -> cadastre.fsm.v1.MailSet
-	95,  // 174: cadastre.fsm.v1.Command.mail_decide:type_name -> cadastre.fsm.v1.MailDecide
-	96,  // 175: cadastre.fsm.v1.Command.mail_confirm:type_name -> cadastre.fsm.v1.MailConfirm
-	97,  // 176: cadastre.fsm.v1.Command.portal_link:type_name -> cadastre.fsm.v1.PortalLink
-	98,  // 177: cadastre.fsm.v1.Command.portal_login:type_name -> cadastre.fsm.v1.PortalLogin
-	99,  // 178: cadastre.fsm.v1.Command.portal_logout:type_name -> cadastre.fsm.v1.PortalLogout
-	100, // 179: cadastre.fsm.v1.Command.portal_verify:type_name -> cadastre.fsm.v1.PortalVerify
-	102, // 180: cadastre.fsm.v1.Command.portal_request:type_name -> cadastre.fsm.v1.PortalRequest
-	103, // 181: cadastre.fsm.v1.Command.portal_confirm:type_name -> cadastre.fsm.v1.PortalConfirm
-	104, // 182: cadastre.fsm.v1.Command.portal_withdraw:type_name -> cadastre.fsm.v1.PortalWithdraw
-	105, // 183: cadastre.fsm.v1.Command.portal_decide:type_name -> cadastre.fsm.v1.PortalDecide
-	106, // 184: cadastre.fsm.v1.Command.applications_dismiss:type_name -> cadastre.fsm.v1.ApplicationsDismiss
-	12,  // 185: cadastre.fsm.v1.Result.errors:type_name -> cadastre.fsm.v1.FieldError
-	282, // 186: cadastre.fsm.v1.Result.forecasts:type_name -> cadastre.fsm.v1.ImportedObject
-	240, // 187: cadastre.fsm.v1.Result.transfer:type_name -> cadastre.fsm.v1.Transfer
-	14,  // 188: cadastre.fsm.v1.Result.account:type_name -> cadastre.fsm.v1.Account
-	18,  // 189: cadastre.fsm.v1.BillingTaxChange.tax:type_name -> cadastre.fsm.v1.BillingTax
-	18,  // 190: cadastre.fsm.v1.RecoveredSum.tax:type_name -> cadastre.fsm.v1.BillingTax
-	17,  // 191: cadastre.fsm.v1.BillingDetails.party:type_name -> cadastre.fsm.v1.BillingParty
-	18,  // 192: cadastre.fsm.v1.BillingDetails.tax:type_name -> cadastre.fsm.v1.BillingTax
-	19,  // 193: cadastre.fsm.v1.BillingDetails.tax_changes:type_name -> cadastre.fsm.v1.BillingTaxChange
-	17,  // 194: cadastre.fsm.v1.BillingSettings.seller:type_name -> cadastre.fsm.v1.BillingParty
-	23,  // 195: cadastre.fsm.v1.BillingSettings.bank_accounts:type_name -> cadastre.fsm.v1.BillingBankAccount
-	18,  // 196: cadastre.fsm.v1.BillingSettings.tax:type_name -> cadastre.fsm.v1.BillingTax
-	27,  // 197: cadastre.fsm.v1.BillingSettings.offsets:type_name -> cadastre.fsm.v1.BillingOffset
-	24,  // 198: cadastre.fsm.v1.BillingSettings.texts:type_name -> cadastre.fsm.v1.BillingText
-	19,  // 199: cadastre.fsm.v1.BillingSettings.tax_changes:type_name -> cadastre.fsm.v1.BillingTaxChange
-	20,  // 200: cadastre.fsm.v1.BillingSettings.exchange_rates:type_name -> cadastre.fsm.v1.BillingExchangeRate
-	31,  // 201: cadastre.fsm.v1.BillingImport.payments:type_name -> cadastre.fsm.v1.BankPayment
-	30,  // 202: cadastre.fsm.v1.BillingImport.days:type_name -> cadastre.fsm.v1.BankDay
-	29,  // 203: cadastre.fsm.v1.BillingImport.layout:type_name -> cadastre.fsm.v1.BankLayout
-	33,  // 204: cadastre.fsm.v1.BillingDecide.shares:type_name -> cadastre.fsm.v1.PaymentShare
-	36,  // 205: cadastre.fsm.v1.PortalRenew.request:type_name -> cadastre.fsm.v1.BillingRequest
-	40,  // 206: cadastre.fsm.v1.BillingResume.invoices:type_name -> cadastre.fsm.v1.RecoveredInvoice
-	18,  // 207: cadastre.fsm.v1.RecoveredInvoice.tax:type_name -> cadastre.fsm.v1.BillingTax
-	21,  // 208: cadastre.fsm.v1.RecoveredInvoice.sums:type_name -> cadastre.fsm.v1.RecoveredSum
-	42,  // 209: cadastre.fsm.v1.ContactErase.contacts:type_name -> cadastre.fsm.v1.ConfirmedContact
-	45,  // 210: cadastre.fsm.v1.ErasureRepeat.erasure:type_name -> cadastre.fsm.v1.Erasure
-	46,  // 211: cadastre.fsm.v1.Erasure.fields:type_name -> cadastre.fsm.v1.ErasedField
-	57,  // 212: cadastre.fsm.v1.ClusterInit.first_node:type_name -> cadastre.fsm.v1.Node
-	57,  // 213: cadastre.fsm.v1.NodeJoin.node:type_name -> cadastre.fsm.v1.Node
-	68,  // 214: cadastre.fsm.v1.Tick.activity:type_name -> cadastre.fsm.v1.ActivityBatch
-	70,  // 215: cadastre.fsm.v1.ActivityBatch.counts:type_name -> cadastre.fsm.v1.ActivityCount
-	69,  // 216: cadastre.fsm.v1.ActivityBatch.uptimes:type_name -> cadastre.fsm.v1.Uptime
-	125, // 217: cadastre.fsm.v1.ReportSent.lease:type_name -> cadastre.fsm.v1.OutboxLease
-	76,  // 218: cadastre.fsm.v1.RegistrarCreate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	74,  // 219: cadastre.fsm.v1.RegistrarCreate.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
-	74,  // 220: cadastre.fsm.v1.RegistrarCreate.issued_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
-	22,  // 221: cadastre.fsm.v1.RegistrarUpdate.billing:type_name -> cadastre.fsm.v1.BillingDetails
-	76,  // 222: cadastre.fsm.v1.RegistrarUpdate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	74,  // 223: cadastre.fsm.v1.RegistrarUpdate.add_own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
-	74,  // 224: cadastre.fsm.v1.RegistrarUpdate.issued_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
-	122, // 225: cadastre.fsm.v1.TLDPut.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	81,  // 226: cadastre.fsm.v1.PersonSet.invitation:type_name -> cadastre.fsm.v1.Invitation
-	213, // 227: cadastre.fsm.v1.CaseAct.redirect:type_name -> cadastre.fsm.v1.NameServerSet
-	196, // 228: cadastre.fsm.v1.CaseAct.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	90,  // 229: cadastre.fsm.v1.ContactVerify.check:type_name -> cadastre.fsm.v1.CheckReport
-	1,   // 230: cadastre.fsm.v1.MailStep.step:type_name -> cadastre.fsm.v1.MailStep.Step
-	93,  // 231: cadastre.fsm.v1.MailStep.notices:type_name -> cadastre.fsm.v1.NoticeRef
-	181, // 232: cadastre.fsm.v1.PortalHolder.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	182, // 233: cadastre.fsm.v1.PortalHolder.voice:type_name -> cadastre.fsm.v1.Phone
-	170, // 234: cadastre.fsm.v1.PortalHolder.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	101, // 235: cadastre.fsm.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
-	101, // 236: cadastre.fsm.v1.PortalConfirm.holder:type_name -> cadastre.fsm.v1.PortalHolder
-	2,   // 237: cadastre.fsm.v1.PortalDecide.decision:type_name -> cadastre.fsm.v1.PortalDecide.Decision
-	121, // 238: cadastre.fsm.v1.TLDRemove.with_all_names_in_deposit:type_name -> cadastre.fsm.v1.VerifiedDeposit
-	180, // 239: cadastre.fsm.v1.TLDPolicy.apex_servers:type_name -> cadastre.fsm.v1.ApexServer
-	167, // 240: cadastre.fsm.v1.TLDPolicy.premium_names:type_name -> cadastre.fsm.v1.PremiumName
-	137, // 241: cadastre.fsm.v1.TLDPolicy.price_changes:type_name -> cadastre.fsm.v1.PriceChange
-	136, // 242: cadastre.fsm.v1.TLDPolicy.promotions:type_name -> cadastre.fsm.v1.Promotion
-	135, // 243: cadastre.fsm.v1.TLDPolicy.drop_fees:type_name -> cadastre.fsm.v1.DropFee
-	229, // 244: cadastre.fsm.v1.TLDPolicy.ttl_bounds:type_name -> cadastre.fsm.v1.TTLBounds
-	261, // 245: cadastre.fsm.v1.TLDPolicy.launch_phases:type_name -> cadastre.fsm.v1.LaunchPhase
-	147, // 246: cadastre.fsm.v1.TLDPolicy.signing:type_name -> cadastre.fsm.v1.SigningPolicy
-	142, // 247: cadastre.fsm.v1.TLDPolicy.rdds:type_name -> cadastre.fsm.v1.RDDSPolicy
-	138, // 248: cadastre.fsm.v1.TLDPolicy.automation:type_name -> cadastre.fsm.v1.Automation
-	134, // 249: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
-	123, // 250: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
-	178, // 251: cadastre.fsm.v1.TLDPolicy.records:type_name -> cadastre.fsm.v1.OwnRecord
-	179, // 252: cadastre.fsm.v1.TLDPolicy.parking:type_name -> cadastre.fsm.v1.ParkingPolicy
-	128, // 253: cadastre.fsm.v1.WebhookSet.types:type_name -> cadastre.fsm.v1.EventTypes
-	127, // 254: cadastre.fsm.v1.WebhookSet.after:type_name -> cadastre.fsm.v1.EventPlace
-	290, // 255: cadastre.fsm.v1.WebhookProgress.reports:type_name -> cadastre.fsm.v1.WebhookProgress.Report
-	3,   // 256: cadastre.fsm.v1.EscrowStep.kind:type_name -> cadastre.fsm.v1.EscrowStep.Kind
-	291, // 257: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
-	139, // 258: cadastre.fsm.v1.DelegationWarning.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	139, // 259: cadastre.fsm.v1.DelegationReport.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	144, // 260: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
-	154, // 261: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
-	154, // 262: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
-	154, // 263: cadastre.fsm.v1.ZoneKeysAdopt.keys:type_name -> cadastre.fsm.v1.ImportedKey
-	152, // 264: cadastre.fsm.v1.NumbersRaise.periods:type_name -> cadastre.fsm.v1.PeriodsHold
-	156, // 265: cadastre.fsm.v1.ZoneKeyStep.moves:type_name -> cadastre.fsm.v1.ZoneKeyMove
-	160, // 266: cadastre.fsm.v1.ZoneWalked.answered:type_name -> cadastre.fsm.v1.ServerAddress
-	167, // 267: cadastre.fsm.v1.PremiumLoad.names:type_name -> cadastre.fsm.v1.PremiumName
-	196, // 268: cadastre.fsm.v1.DSFollow.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	197, // 269: cadastre.fsm.v1.DSFollow.keys:type_name -> cadastre.fsm.v1.PublicKey
-	198, // 270: cadastre.fsm.v1.ServersFollow.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	181, // 271: cadastre.fsm.v1.ContactCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	182, // 272: cadastre.fsm.v1.ContactCreate.voice:type_name -> cadastre.fsm.v1.Phone
-	182, // 273: cadastre.fsm.v1.ContactCreate.fax:type_name -> cadastre.fsm.v1.Phone
-	184, // 274: cadastre.fsm.v1.ContactCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	183, // 275: cadastre.fsm.v1.ContactCreate.disclose:type_name -> cadastre.fsm.v1.Disclose
-	230, // 276: cadastre.fsm.v1.ContactCreate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
-	244, // 277: cadastre.fsm.v1.ContactCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	170, // 278: cadastre.fsm.v1.ContactCreate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	90,  // 279: cadastre.fsm.v1.ContactCreate.checks:type_name -> cadastre.fsm.v1.CheckReport
-	188, // 280: cadastre.fsm.v1.ContactUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
-	182, // 281: cadastre.fsm.v1.ContactUpdate.voice:type_name -> cadastre.fsm.v1.Phone
-	182, // 282: cadastre.fsm.v1.ContactUpdate.fax:type_name -> cadastre.fsm.v1.Phone
-	184, // 283: cadastre.fsm.v1.ContactUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	183, // 284: cadastre.fsm.v1.ContactUpdate.disclose:type_name -> cadastre.fsm.v1.Disclose
-	230, // 285: cadastre.fsm.v1.ContactUpdate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
-	244, // 286: cadastre.fsm.v1.ContactUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	244, // 287: cadastre.fsm.v1.ContactUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	244, // 288: cadastre.fsm.v1.ContactUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	170, // 289: cadastre.fsm.v1.ContactUpdate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	90,  // 290: cadastre.fsm.v1.ContactUpdate.checks:type_name -> cadastre.fsm.v1.CheckReport
-	189, // 291: cadastre.fsm.v1.PostalInfoChange.address:type_name -> cadastre.fsm.v1.Address
-	228, // 292: cadastre.fsm.v1.HostCreate.ttls:type_name -> cadastre.fsm.v1.TTL
-	244, // 293: cadastre.fsm.v1.HostCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	228, // 294: cadastre.fsm.v1.HostUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
-	244, // 295: cadastre.fsm.v1.HostUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	244, // 296: cadastre.fsm.v1.HostUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	244, // 297: cadastre.fsm.v1.HostUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	197, // 298: cadastre.fsm.v1.DelegationSigner.key:type_name -> cadastre.fsm.v1.PublicKey
-	195, // 299: cadastre.fsm.v1.DomainCreate.contacts:type_name -> cadastre.fsm.v1.DomainContact
-	184, // 300: cadastre.fsm.v1.DomainCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	196, // 301: cadastre.fsm.v1.DomainCreate.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	197, // 302: cadastre.fsm.v1.DomainCreate.keys:type_name -> cadastre.fsm.v1.PublicKey
-	203, // 303: cadastre.fsm.v1.DomainCreate.fee:type_name -> cadastre.fsm.v1.Fee
-	228, // 304: cadastre.fsm.v1.DomainCreate.ttls:type_name -> cadastre.fsm.v1.TTL
-	244, // 305: cadastre.fsm.v1.DomainCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	198, // 306: cadastre.fsm.v1.DomainCreate.host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
-	260, // 307: cadastre.fsm.v1.DomainCreate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	262, // 308: cadastre.fsm.v1.DomainCreate.claims_notices:type_name -> cadastre.fsm.v1.ClaimsNotice
-	264, // 309: cadastre.fsm.v1.DomainCreate.signed_mark:type_name -> cadastre.fsm.v1.SignedMark
-	195, // 310: cadastre.fsm.v1.DomainUpdate.add_contacts:type_name -> cadastre.fsm.v1.DomainContact
-	195, // 311: cadastre.fsm.v1.DomainUpdate.remove_contacts:type_name -> cadastre.fsm.v1.DomainContact
-	184, // 312: cadastre.fsm.v1.DomainUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	196, // 313: cadastre.fsm.v1.DomainUpdate.remove_ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	197, // 314: cadastre.fsm.v1.DomainUpdate.remove_keys:type_name -> cadastre.fsm.v1.PublicKey
-	196, // 315: cadastre.fsm.v1.DomainUpdate.add_ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	197, // 316: cadastre.fsm.v1.DomainUpdate.add_keys:type_name -> cadastre.fsm.v1.PublicKey
-	228, // 317: cadastre.fsm.v1.DomainUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
-	244, // 318: cadastre.fsm.v1.DomainUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	244, // 319: cadastre.fsm.v1.DomainUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	244, // 320: cadastre.fsm.v1.DomainUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	198, // 321: cadastre.fsm.v1.DomainUpdate.add_host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
-	203, // 322: cadastre.fsm.v1.DomainRenew.fee:type_name -> cadastre.fsm.v1.Fee
-	203, // 323: cadastre.fsm.v1.DomainRestoreRequest.fee:type_name -> cadastre.fsm.v1.Fee
-	206, // 324: cadastre.fsm.v1.DomainServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	206, // 325: cadastre.fsm.v1.DomainServerTransfer.case:type_name -> cadastre.fsm.v1.Case
-	206, // 326: cadastre.fsm.v1.DomainServerDelete.case:type_name -> cadastre.fsm.v1.Case
-	206, // 327: cadastre.fsm.v1.DomainServerRestore.case:type_name -> cadastre.fsm.v1.Case
-	206, // 328: cadastre.fsm.v1.DomainServerRenew.case:type_name -> cadastre.fsm.v1.Case
-	213, // 329: cadastre.fsm.v1.DomainServerSet.name_servers:type_name -> cadastre.fsm.v1.NameServerSet
-	214, // 330: cadastre.fsm.v1.DomainServerSet.ds:type_name -> cadastre.fsm.v1.DelegationSignerSet
-	206, // 331: cadastre.fsm.v1.DomainServerSet.case:type_name -> cadastre.fsm.v1.Case
-	196, // 332: cadastre.fsm.v1.DelegationSignerSet.records:type_name -> cadastre.fsm.v1.DelegationSigner
-	206, // 333: cadastre.fsm.v1.RegistrarMove.case:type_name -> cadastre.fsm.v1.Case
-	207, // 334: cadastre.fsm.v1.PlanAction.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
-	212, // 335: cadastre.fsm.v1.PlanAction.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
-	84,  // 336: cadastre.fsm.v1.PlanAction.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
-	208, // 337: cadastre.fsm.v1.PlanAction.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
-	210, // 338: cadastre.fsm.v1.PlanAction.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
-	209, // 339: cadastre.fsm.v1.PlanAction.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
-	217, // 340: cadastre.fsm.v1.PlanAction.undo:type_name -> cadastre.fsm.v1.Undo
-	215, // 341: cadastre.fsm.v1.PlanAction.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
-	219, // 342: cadastre.fsm.v1.PlanItem.seen:type_name -> cadastre.fsm.v1.LogPlace
-	220, // 343: cadastre.fsm.v1.PlanItem.parts:type_name -> cadastre.fsm.v1.UndoPart
-	221, // 344: cadastre.fsm.v1.PlanItem.remarks:type_name -> cadastre.fsm.v1.PlanRemark
-	219, // 345: cadastre.fsm.v1.UndoPart.first:type_name -> cadastre.fsm.v1.LogPlace
-	219, // 346: cadastre.fsm.v1.UndoPart.last:type_name -> cadastre.fsm.v1.LogPlace
-	216, // 347: cadastre.fsm.v1.PlanAdd.action:type_name -> cadastre.fsm.v1.PlanAction
-	218, // 348: cadastre.fsm.v1.PlanAdd.items:type_name -> cadastre.fsm.v1.PlanItem
-	216, // 349: cadastre.fsm.v1.PlanStart.action:type_name -> cadastre.fsm.v1.PlanAction
-	206, // 350: cadastre.fsm.v1.PlanStart.case:type_name -> cadastre.fsm.v1.Case
-	206, // 351: cadastre.fsm.v1.HostServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	206, // 352: cadastre.fsm.v1.ContactServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	231, // 353: cadastre.fsm.v1.DomainTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	203, // 354: cadastre.fsm.v1.DomainTransferRequest.fee:type_name -> cadastre.fsm.v1.Fee
-	231, // 355: cadastre.fsm.v1.ContactTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	243, // 356: cadastre.fsm.v1.ZonePublish.changes:type_name -> cadastre.fsm.v1.OwnerChange
-	245, // 357: cadastre.fsm.v1.OrgCreate.roles:type_name -> cadastre.fsm.v1.OrgRole
-	181, // 358: cadastre.fsm.v1.OrgCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	182, // 359: cadastre.fsm.v1.OrgCreate.voice:type_name -> cadastre.fsm.v1.Phone
-	182, // 360: cadastre.fsm.v1.OrgCreate.fax:type_name -> cadastre.fsm.v1.Phone
-	246, // 361: cadastre.fsm.v1.OrgCreate.contacts:type_name -> cadastre.fsm.v1.OrgContact
-	246, // 362: cadastre.fsm.v1.OrgUpdate.add_contacts:type_name -> cadastre.fsm.v1.OrgContact
-	246, // 363: cadastre.fsm.v1.OrgUpdate.remove_contacts:type_name -> cadastre.fsm.v1.OrgContact
-	245, // 364: cadastre.fsm.v1.OrgUpdate.add_roles:type_name -> cadastre.fsm.v1.OrgRole
-	245, // 365: cadastre.fsm.v1.OrgUpdate.remove_roles:type_name -> cadastre.fsm.v1.OrgRole
-	188, // 366: cadastre.fsm.v1.OrgUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
-	182, // 367: cadastre.fsm.v1.OrgUpdate.voice:type_name -> cadastre.fsm.v1.Phone
-	182, // 368: cadastre.fsm.v1.OrgUpdate.fax:type_name -> cadastre.fsm.v1.Phone
-	206, // 369: cadastre.fsm.v1.OrgServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	231, // 370: cadastre.fsm.v1.KeyrelayCreate.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	252, // 371: cadastre.fsm.v1.KeyrelayCreate.keys:type_name -> cadastre.fsm.v1.RelayedKey
-	197, // 372: cadastre.fsm.v1.RelayedKey.key:type_name -> cadastre.fsm.v1.PublicKey
-	254, // 373: cadastre.fsm.v1.MaintenanceItem.types:type_name -> cadastre.fsm.v1.MaintenanceText
-	255, // 374: cadastre.fsm.v1.MaintenanceItem.systems:type_name -> cadastre.fsm.v1.MaintenanceSystem
-	254, // 375: cadastre.fsm.v1.MaintenanceItem.descriptions:type_name -> cadastre.fsm.v1.MaintenanceText
-	256, // 376: cadastre.fsm.v1.MaintenanceItem.intervention:type_name -> cadastre.fsm.v1.MaintenanceIntervention
-	253, // 377: cadastre.fsm.v1.MaintenanceCreate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	253, // 378: cadastre.fsm.v1.MaintenanceUpdate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	260, // 379: cadastre.fsm.v1.LaunchPhase.phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	4,   // 380: cadastre.fsm.v1.TmchLoad.step:type_name -> cadastre.fsm.v1.TmchLoad.Step
-	266, // 381: cadastre.fsm.v1.TmchLoad.put:type_name -> cadastre.fsm.v1.TmchEntry
-	125, // 382: cadastre.fsm.v1.TmchLoad.lease:type_name -> cadastre.fsm.v1.OutboxLease
-	5,   // 383: cadastre.fsm.v1.LordnStep.step:type_name -> cadastre.fsm.v1.LordnStep.Step
-	292, // 384: cadastre.fsm.v1.LordnStep.results:type_name -> cadastre.fsm.v1.LordnStep.Result
-	125, // 385: cadastre.fsm.v1.LordnStep.lease:type_name -> cadastre.fsm.v1.OutboxLease
-	199, // 386: cadastre.fsm.v1.LaunchApplicationCreate.domain:type_name -> cadastre.fsm.v1.DomainCreate
-	263, // 387: cadastre.fsm.v1.LaunchApplicationCreate.codes:type_name -> cadastre.fsm.v1.LaunchCode
-	260, // 388: cadastre.fsm.v1.LaunchApplicationUpdate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	200, // 389: cadastre.fsm.v1.LaunchApplicationUpdate.change:type_name -> cadastre.fsm.v1.DomainUpdate
-	260, // 390: cadastre.fsm.v1.LaunchApplicationDelete.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	282, // 391: cadastre.fsm.v1.ObjectImport.objects:type_name -> cadastre.fsm.v1.ImportedObject
-	278, // 392: cadastre.fsm.v1.ObjectImport.source:type_name -> cadastre.fsm.v1.FollowedSource
-	240, // 393: cadastre.fsm.v1.ImportedObject.transfer:type_name -> cadastre.fsm.v1.Transfer
-	199, // 394: cadastre.fsm.v1.ImportedObject.domain:type_name -> cadastre.fsm.v1.DomainCreate
-	191, // 395: cadastre.fsm.v1.ImportedObject.host:type_name -> cadastre.fsm.v1.HostCreate
-	186, // 396: cadastre.fsm.v1.ImportedObject.contact:type_name -> cadastre.fsm.v1.ContactCreate
-	73,  // 397: cadastre.fsm.v1.ImportedObject.registrar:type_name -> cadastre.fsm.v1.RegistrarCreate
-	286, // 398: cadastre.fsm.v1.ImportedObject.periods:type_name -> cadastre.fsm.v1.ImportedPeriod
-	287, // 399: cadastre.fsm.v1.ImportedObject.agreed_prices:type_name -> cadastre.fsm.v1.ImportedPrices
-	284, // 400: cadastre.fsm.v1.ImportedObject.checks:type_name -> cadastre.fsm.v1.ImportedCheck
-	285, // 401: cadastre.fsm.v1.ImportedObject.deadline:type_name -> cadastre.fsm.v1.ImportedDeadline
-	283, // 402: cadastre.fsm.v1.ImportedObject.dry_run:type_name -> cadastre.fsm.v1.ImportDryRun
-	289, // 403: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
-	196, // 404: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	127, // 405: cadastre.fsm.v1.WebhookProgress.Report.revision:type_name -> cadastre.fsm.v1.EventPlace
-	127, // 406: cadastre.fsm.v1.WebhookProgress.Report.after:type_name -> cadastre.fsm.v1.EventPlace
-	132, // 407: cadastre.fsm.v1.WebhookProgress.Report.attempts:type_name -> cadastre.fsm.v1.WebhookAttempt
-	408, // [408:408] is the sub-list for method output_type
-	408, // [408:408] is the sub-list for method input_type
-	408, // [408:408] is the sub-list for extension type_name
-	408, // [408:408] is the sub-list for extension extendee
-	0,   // [0:408] is the sub-list for field type_name
+	160, // 86: cadastre.fsm.v1.Command.zone_walked:type_name -> cadastre.fsm.v1.ZoneWalked
+	159, // 87: cadastre.fsm.v1.Command.zone_ds_ttl_seen:type_name -> cadastre.fsm.v1.ZoneDSTTLSeen
+	143, // 88: cadastre.fsm.v1.Command.disclosure_grant:type_name -> cadastre.fsm.v1.DisclosureGrant
+	145, // 89: cadastre.fsm.v1.Command.disclosure_revoke:type_name -> cadastre.fsm.v1.DisclosureRevoke
+	146, // 90: cadastre.fsm.v1.Command.disclosure_record:type_name -> cadastre.fsm.v1.DisclosureRecord
+	124, // 91: cadastre.fsm.v1.Command.escrow_send:type_name -> cadastre.fsm.v1.EscrowSend
+	133, // 92: cadastre.fsm.v1.Command.escrow_step:type_name -> cadastre.fsm.v1.EscrowStep
+	277, // 93: cadastre.fsm.v1.Command.host_import:type_name -> cadastre.fsm.v1.HostImport
+	289, // 94: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
+	278, // 95: cadastre.fsm.v1.Command.object_import:type_name -> cadastre.fsm.v1.ObjectImport
+	280, // 96: cadastre.fsm.v1.Command.import_follow:type_name -> cadastre.fsm.v1.ImportFollow
+	281, // 97: cadastre.fsm.v1.Command.import_run:type_name -> cadastre.fsm.v1.ImportRun
+	282, // 98: cadastre.fsm.v1.Command.import_finish:type_name -> cadastre.fsm.v1.ImportFinish
+	209, // 99: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
+	210, // 100: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
+	213, // 101: cadastre.fsm.v1.Command.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
+	216, // 102: cadastre.fsm.v1.Command.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
+	223, // 103: cadastre.fsm.v1.Command.plan_add:type_name -> cadastre.fsm.v1.PlanAdd
+	224, // 104: cadastre.fsm.v1.Command.plan_start:type_name -> cadastre.fsm.v1.PlanStart
+	224, // 105: cadastre.fsm.v1.Command.undo:type_name -> cadastre.fsm.v1.PlanStart
+	225, // 106: cadastre.fsm.v1.Command.plan_stop:type_name -> cadastre.fsm.v1.PlanStop
+	226, // 107: cadastre.fsm.v1.Command.surge_dismiss:type_name -> cadastre.fsm.v1.SurgeDismiss
+	120, // 108: cadastre.fsm.v1.Command.tld_remove:type_name -> cadastre.fsm.v1.TLDRemove
+	80,  // 109: cadastre.fsm.v1.Command.person_set:type_name -> cadastre.fsm.v1.PersonSet
+	119, // 110: cadastre.fsm.v1.Command.person_remove:type_name -> cadastre.fsm.v1.PersonRemove
+	48,  // 111: cadastre.fsm.v1.Command.session_open:type_name -> cadastre.fsm.v1.SessionOpen
+	49,  // 112: cadastre.fsm.v1.Command.session_use:type_name -> cadastre.fsm.v1.SessionUse
+	50,  // 113: cadastre.fsm.v1.Command.login_end:type_name -> cadastre.fsm.v1.LoginEnd
+	51,  // 114: cadastre.fsm.v1.Command.login_refuse:type_name -> cadastre.fsm.v1.LoginRefuse
+	52,  // 115: cadastre.fsm.v1.Command.passkey_add:type_name -> cadastre.fsm.v1.PasskeyAdd
+	53,  // 116: cadastre.fsm.v1.Command.api_token_create:type_name -> cadastre.fsm.v1.APITokenCreate
+	54,  // 117: cadastre.fsm.v1.Command.api_token_revoke:type_name -> cadastre.fsm.v1.APITokenRevoke
+	55,  // 118: cadastre.fsm.v1.Command.api_tokens_resume:type_name -> cadastre.fsm.v1.APITokensResume
+	115, // 119: cadastre.fsm.v1.Command.approval_rules:type_name -> cadastre.fsm.v1.ApprovalRules
+	116, // 120: cadastre.fsm.v1.Command.approval_decide:type_name -> cadastre.fsm.v1.ApprovalDecide
+	118, // 121: cadastre.fsm.v1.Command.call_propose:type_name -> cadastre.fsm.v1.CallPropose
+	117, // 122: cadastre.fsm.v1.Command.call_end:type_name -> cadastre.fsm.v1.CallEnd
+	82,  // 123: cadastre.fsm.v1.Command.case_open:type_name -> cadastre.fsm.v1.CaseOpen
+	83,  // 124: cadastre.fsm.v1.Command.case_act:type_name -> cadastre.fsm.v1.CaseAct
+	113, // 125: cadastre.fsm.v1.Command.case_close:type_name -> cadastre.fsm.v1.CaseClose
+	84,  // 126: cadastre.fsm.v1.Command.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
+	85,  // 127: cadastre.fsm.v1.Command.domain_unlock:type_name -> cadastre.fsm.v1.DomainUnlock
+	87,  // 128: cadastre.fsm.v1.Command.contact_disclose:type_name -> cadastre.fsm.v1.ContactDisclose
+	86,  // 129: cadastre.fsm.v1.Command.freeze:type_name -> cadastre.fsm.v1.Freeze
+	88,  // 130: cadastre.fsm.v1.Command.note_add:type_name -> cadastre.fsm.v1.NoteAdd
+	125, // 131: cadastre.fsm.v1.Command.outbox_lease:type_name -> cadastre.fsm.v1.OutboxLease
+	126, // 132: cadastre.fsm.v1.Command.outbox_hold:type_name -> cadastre.fsm.v1.OutboxHold
+	129, // 133: cadastre.fsm.v1.Command.webhook_set:type_name -> cadastre.fsm.v1.WebhookSet
+	130, // 134: cadastre.fsm.v1.Command.webhook_remove:type_name -> cadastre.fsm.v1.WebhookName
+	130, // 135: cadastre.fsm.v1.Command.webhook_test:type_name -> cadastre.fsm.v1.WebhookName
+	131, // 136: cadastre.fsm.v1.Command.webhook_progress:type_name -> cadastre.fsm.v1.WebhookProgress
+	266, // 137: cadastre.fsm.v1.Command.tmch_authority:type_name -> cadastre.fsm.v1.TmchAuthority
+	268, // 138: cadastre.fsm.v1.Command.tmch_load:type_name -> cadastre.fsm.v1.TmchLoad
+	269, // 139: cadastre.fsm.v1.Command.lordn_step:type_name -> cadastre.fsm.v1.LordnStep
+	270, // 140: cadastre.fsm.v1.Command.lordn_decide:type_name -> cadastre.fsm.v1.LordnDecide
+	89,  // 141: cadastre.fsm.v1.Command.contact_verify:type_name -> cadastre.fsm.v1.ContactVerify
+	141, // 142: cadastre.fsm.v1.Command.delegation_report:type_name -> cadastre.fsm.v1.DelegationReport
+	41,  // 143: cadastre.fsm.v1.Command.contact_erase:type_name -> cadastre.fsm.v1.ContactErase
+	44,  // 144: cadastre.fsm.v1.Command.erasure_repeat:type_name -> cadastre.fsm.v1.ErasureRepeat
+	47,  // 145: cadastre.fsm.v1.Command.retention_set:type_name -> cadastre.fsm.v1.RetentionSet
+	43,  // 146: cadastre.fsm.v1.Command.text_erase:type_name -> cadastre.fsm.v1.TextErase
+	16,  // 147: cadastre.fsm.v1.Command.billing_book:type_name -> cadastre.fsm.v1.BillingBook
+	25,  // 148: cadastre.fsm.v1.Command.billing_settings:type_name -> cadastre.fsm.v1.BillingSettings
+	26,  // 149: cadastre.fsm.v1.Command.billing_close:type_name -> cadastre.fsm.v1.BillingClose
+	39,  // 150: cadastre.fsm.v1.Command.billing_resume:type_name -> cadastre.fsm.v1.BillingResume
+	28,  // 151: cadastre.fsm.v1.Command.billing_import:type_name -> cadastre.fsm.v1.BillingImport
+	32,  // 152: cadastre.fsm.v1.Command.billing_decide:type_name -> cadastre.fsm.v1.BillingDecide
+	34,  // 153: cadastre.fsm.v1.Command.billing_waive:type_name -> cadastre.fsm.v1.BillingWaive
+	35,  // 154: cadastre.fsm.v1.Command.billing_release:type_name -> cadastre.fsm.v1.BillingRelease
+	36,  // 155: cadastre.fsm.v1.Command.billing_request:type_name -> cadastre.fsm.v1.BillingRequest
+	38,  // 156: cadastre.fsm.v1.Command.portal_renew:type_name -> cadastre.fsm.v1.PortalRenew
+	37,  // 157: cadastre.fsm.v1.Command.customer_join:type_name -> cadastre.fsm.v1.CustomerJoin
+	114, // 158: cadastre.fsm.v1.Command.case_release:type_name -> cadastre.fsm.v1.CaseRelease
+	211, // 159: cadastre.fsm.v1.Command.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
+	212, // 160: cadastre.fsm.v1.Command.domain_server_renew:type_name -> cadastre.fsm.v1.DomainServerRenew
+	91,  // 161: cadastre.fsm.v1.Command.contact_verification_request:type_name -> cadastre.fsm.v1.ContactVerificationRequest
+	107, // 162: cadastre.fsm.v1.Command.data_request_add:type_name -> cadastre.fsm.v1.DataRequestAdd
+	108, // 163: cadastre.fsm.v1.Command.data_request_answer:type_name -> cadastre.fsm.v1.DataRequestAnswer
+	109, // 164: cadastre.fsm.v1.Command.abuse_report_add:type_name -> cadastre.fsm.v1.AbuseReportAdd
+	110, // 165: cadastre.fsm.v1.Command.abuse_report_decide:type_name -> cadastre.fsm.v1.AbuseReportDecide
+	112, // 166: cadastre.fsm.v1.Command.abuse_report_erase:type_name -> cadastre.fsm.v1.AbuseReportErase
+	111, // 167: cadastre.fsm.v1.Command.abuse_reports_dismiss:type_name -> cadastre.fsm.v1.AbuseReportsDismiss
+	176, // 168: cadastre.fsm.v1.Command.ds_follow:type_name -> cadastre.fsm.v1.DSFollow
+	177, // 169: cadastre.fsm.v1.Command.ds_rollback:type_name -> cadastre.fsm.v1.DSRollback
+	178, // 170: cadastre.fsm.v1.Command.servers_follow:type_name -> cadastre.fsm.v1.ServersFollow
+	10,  // 171: cadastre.fsm.v1.Command.secret_end:type_name -> cadastre.fsm.v1.SecretEnd
+	11,  // 172: cadastre.fsm.v1.Command.answer_keep:type_name -> cadastre.fsm.v1.AnswerKeep
+	92,  // 173: cadastre.fsm.v1.Command.mail_step:type_name -> cadastre.fsm.v1.MailStep
+	94,  // 174: cadastre.fsm.v1.Command.mail_set:type_name -> cadastre.fsm.v1.MailSet
+	95,  // 175: cadastre.fsm.v1.Command.mail_decide:type_name -> cadastre.fsm.v1.MailDecide
+	96,  // 176: cadastre.fsm.v1.Command.mail_confirm:type_name -> cadastre.fsm.v1.MailConfirm
+	97,  // 177: cadastre.fsm.v1.Command.portal_link:type_name -> cadastre.fsm.v1.PortalLink
+	98,  // 178: cadastre.fsm.v1.Command.portal_login:type_name -> cadastre.fsm.v1.PortalLogin
+	99,  // 179: cadastre.fsm.v1.Command.portal_logout:type_name -> cadastre.fsm.v1.PortalLogout
+	100, // 180: cadastre.fsm.v1.Command.portal_verify:type_name -> cadastre.fsm.v1.PortalVerify
+	102, // 181: cadastre.fsm.v1.Command.portal_request:type_name -> cadastre.fsm.v1.PortalRequest
+	103, // 182: cadastre.fsm.v1.Command.portal_confirm:type_name -> cadastre.fsm.v1.PortalConfirm
+	104, // 183: cadastre.fsm.v1.Command.portal_withdraw:type_name -> cadastre.fsm.v1.PortalWithdraw
+	105, // 184: cadastre.fsm.v1.Command.portal_decide:type_name -> cadastre.fsm.v1.PortalDecide
+	106, // 185: cadastre.fsm.v1.Command.applications_dismiss:type_name -> cadastre.fsm.v1.ApplicationsDismiss
+	12,  // 186: cadastre.fsm.v1.Result.errors:type_name -> cadastre.fsm.v1.FieldError
+	283, // 187: cadastre.fsm.v1.Result.forecasts:type_name -> cadastre.fsm.v1.ImportedObject
+	241, // 188: cadastre.fsm.v1.Result.transfer:type_name -> cadastre.fsm.v1.Transfer
+	14,  // 189: cadastre.fsm.v1.Result.account:type_name -> cadastre.fsm.v1.Account
+	18,  // 190: cadastre.fsm.v1.BillingTaxChange.tax:type_name -> cadastre.fsm.v1.BillingTax
+	18,  // 191: cadastre.fsm.v1.RecoveredSum.tax:type_name -> cadastre.fsm.v1.BillingTax
+	17,  // 192: cadastre.fsm.v1.BillingDetails.party:type_name -> cadastre.fsm.v1.BillingParty
+	18,  // 193: cadastre.fsm.v1.BillingDetails.tax:type_name -> cadastre.fsm.v1.BillingTax
+	19,  // 194: cadastre.fsm.v1.BillingDetails.tax_changes:type_name -> cadastre.fsm.v1.BillingTaxChange
+	17,  // 195: cadastre.fsm.v1.BillingSettings.seller:type_name -> cadastre.fsm.v1.BillingParty
+	23,  // 196: cadastre.fsm.v1.BillingSettings.bank_accounts:type_name -> cadastre.fsm.v1.BillingBankAccount
+	18,  // 197: cadastre.fsm.v1.BillingSettings.tax:type_name -> cadastre.fsm.v1.BillingTax
+	27,  // 198: cadastre.fsm.v1.BillingSettings.offsets:type_name -> cadastre.fsm.v1.BillingOffset
+	24,  // 199: cadastre.fsm.v1.BillingSettings.texts:type_name -> cadastre.fsm.v1.BillingText
+	19,  // 200: cadastre.fsm.v1.BillingSettings.tax_changes:type_name -> cadastre.fsm.v1.BillingTaxChange
+	20,  // 201: cadastre.fsm.v1.BillingSettings.exchange_rates:type_name -> cadastre.fsm.v1.BillingExchangeRate
+	31,  // 202: cadastre.fsm.v1.BillingImport.payments:type_name -> cadastre.fsm.v1.BankPayment
+	30,  // 203: cadastre.fsm.v1.BillingImport.days:type_name -> cadastre.fsm.v1.BankDay
+	29,  // 204: cadastre.fsm.v1.BillingImport.layout:type_name -> cadastre.fsm.v1.BankLayout
+	33,  // 205: cadastre.fsm.v1.BillingDecide.shares:type_name -> cadastre.fsm.v1.PaymentShare
+	36,  // 206: cadastre.fsm.v1.PortalRenew.request:type_name -> cadastre.fsm.v1.BillingRequest
+	40,  // 207: cadastre.fsm.v1.BillingResume.invoices:type_name -> cadastre.fsm.v1.RecoveredInvoice
+	18,  // 208: cadastre.fsm.v1.RecoveredInvoice.tax:type_name -> cadastre.fsm.v1.BillingTax
+	21,  // 209: cadastre.fsm.v1.RecoveredInvoice.sums:type_name -> cadastre.fsm.v1.RecoveredSum
+	42,  // 210: cadastre.fsm.v1.ContactErase.contacts:type_name -> cadastre.fsm.v1.ConfirmedContact
+	45,  // 211: cadastre.fsm.v1.ErasureRepeat.erasure:type_name -> cadastre.fsm.v1.Erasure
+	46,  // 212: cadastre.fsm.v1.Erasure.fields:type_name -> cadastre.fsm.v1.ErasedField
+	57,  // 213: cadastre.fsm.v1.ClusterInit.first_node:type_name -> cadastre.fsm.v1.Node
+	57,  // 214: cadastre.fsm.v1.NodeJoin.node:type_name -> cadastre.fsm.v1.Node
+	68,  // 215: cadastre.fsm.v1.Tick.activity:type_name -> cadastre.fsm.v1.ActivityBatch
+	70,  // 216: cadastre.fsm.v1.ActivityBatch.counts:type_name -> cadastre.fsm.v1.ActivityCount
+	69,  // 217: cadastre.fsm.v1.ActivityBatch.uptimes:type_name -> cadastre.fsm.v1.Uptime
+	125, // 218: cadastre.fsm.v1.ReportSent.lease:type_name -> cadastre.fsm.v1.OutboxLease
+	76,  // 219: cadastre.fsm.v1.RegistrarCreate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	74,  // 220: cadastre.fsm.v1.RegistrarCreate.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	74,  // 221: cadastre.fsm.v1.RegistrarCreate.issued_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	22,  // 222: cadastre.fsm.v1.RegistrarUpdate.billing:type_name -> cadastre.fsm.v1.BillingDetails
+	76,  // 223: cadastre.fsm.v1.RegistrarUpdate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	74,  // 224: cadastre.fsm.v1.RegistrarUpdate.add_own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	74,  // 225: cadastre.fsm.v1.RegistrarUpdate.issued_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	122, // 226: cadastre.fsm.v1.TLDPut.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	81,  // 227: cadastre.fsm.v1.PersonSet.invitation:type_name -> cadastre.fsm.v1.Invitation
+	214, // 228: cadastre.fsm.v1.CaseAct.redirect:type_name -> cadastre.fsm.v1.NameServerSet
+	197, // 229: cadastre.fsm.v1.CaseAct.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	90,  // 230: cadastre.fsm.v1.ContactVerify.check:type_name -> cadastre.fsm.v1.CheckReport
+	1,   // 231: cadastre.fsm.v1.MailStep.step:type_name -> cadastre.fsm.v1.MailStep.Step
+	93,  // 232: cadastre.fsm.v1.MailStep.notices:type_name -> cadastre.fsm.v1.NoticeRef
+	182, // 233: cadastre.fsm.v1.PortalHolder.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	183, // 234: cadastre.fsm.v1.PortalHolder.voice:type_name -> cadastre.fsm.v1.Phone
+	171, // 235: cadastre.fsm.v1.PortalHolder.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	101, // 236: cadastre.fsm.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
+	101, // 237: cadastre.fsm.v1.PortalConfirm.holder:type_name -> cadastre.fsm.v1.PortalHolder
+	2,   // 238: cadastre.fsm.v1.PortalDecide.decision:type_name -> cadastre.fsm.v1.PortalDecide.Decision
+	121, // 239: cadastre.fsm.v1.TLDRemove.with_all_names_in_deposit:type_name -> cadastre.fsm.v1.VerifiedDeposit
+	181, // 240: cadastre.fsm.v1.TLDPolicy.apex_servers:type_name -> cadastre.fsm.v1.ApexServer
+	168, // 241: cadastre.fsm.v1.TLDPolicy.premium_names:type_name -> cadastre.fsm.v1.PremiumName
+	137, // 242: cadastre.fsm.v1.TLDPolicy.price_changes:type_name -> cadastre.fsm.v1.PriceChange
+	136, // 243: cadastre.fsm.v1.TLDPolicy.promotions:type_name -> cadastre.fsm.v1.Promotion
+	135, // 244: cadastre.fsm.v1.TLDPolicy.drop_fees:type_name -> cadastre.fsm.v1.DropFee
+	230, // 245: cadastre.fsm.v1.TLDPolicy.ttl_bounds:type_name -> cadastre.fsm.v1.TTLBounds
+	262, // 246: cadastre.fsm.v1.TLDPolicy.launch_phases:type_name -> cadastre.fsm.v1.LaunchPhase
+	147, // 247: cadastre.fsm.v1.TLDPolicy.signing:type_name -> cadastre.fsm.v1.SigningPolicy
+	142, // 248: cadastre.fsm.v1.TLDPolicy.rdds:type_name -> cadastre.fsm.v1.RDDSPolicy
+	138, // 249: cadastre.fsm.v1.TLDPolicy.automation:type_name -> cadastre.fsm.v1.Automation
+	134, // 250: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
+	123, // 251: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
+	179, // 252: cadastre.fsm.v1.TLDPolicy.records:type_name -> cadastre.fsm.v1.OwnRecord
+	180, // 253: cadastre.fsm.v1.TLDPolicy.parking:type_name -> cadastre.fsm.v1.ParkingPolicy
+	128, // 254: cadastre.fsm.v1.WebhookSet.types:type_name -> cadastre.fsm.v1.EventTypes
+	127, // 255: cadastre.fsm.v1.WebhookSet.after:type_name -> cadastre.fsm.v1.EventPlace
+	291, // 256: cadastre.fsm.v1.WebhookProgress.reports:type_name -> cadastre.fsm.v1.WebhookProgress.Report
+	3,   // 257: cadastre.fsm.v1.EscrowStep.kind:type_name -> cadastre.fsm.v1.EscrowStep.Kind
+	292, // 258: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
+	139, // 259: cadastre.fsm.v1.DelegationWarning.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	139, // 260: cadastre.fsm.v1.DelegationReport.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	144, // 261: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
+	154, // 262: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
+	154, // 263: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
+	154, // 264: cadastre.fsm.v1.ZoneKeysAdopt.keys:type_name -> cadastre.fsm.v1.ImportedKey
+	152, // 265: cadastre.fsm.v1.NumbersRaise.periods:type_name -> cadastre.fsm.v1.PeriodsHold
+	156, // 266: cadastre.fsm.v1.ZoneKeyStep.moves:type_name -> cadastre.fsm.v1.ZoneKeyMove
+	161, // 267: cadastre.fsm.v1.ZoneWalked.answered:type_name -> cadastre.fsm.v1.ServerAddress
+	168, // 268: cadastre.fsm.v1.PremiumLoad.names:type_name -> cadastre.fsm.v1.PremiumName
+	197, // 269: cadastre.fsm.v1.DSFollow.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	198, // 270: cadastre.fsm.v1.DSFollow.keys:type_name -> cadastre.fsm.v1.PublicKey
+	199, // 271: cadastre.fsm.v1.ServersFollow.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	182, // 272: cadastre.fsm.v1.ContactCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	183, // 273: cadastre.fsm.v1.ContactCreate.voice:type_name -> cadastre.fsm.v1.Phone
+	183, // 274: cadastre.fsm.v1.ContactCreate.fax:type_name -> cadastre.fsm.v1.Phone
+	185, // 275: cadastre.fsm.v1.ContactCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	184, // 276: cadastre.fsm.v1.ContactCreate.disclose:type_name -> cadastre.fsm.v1.Disclose
+	231, // 277: cadastre.fsm.v1.ContactCreate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
+	245, // 278: cadastre.fsm.v1.ContactCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	171, // 279: cadastre.fsm.v1.ContactCreate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	90,  // 280: cadastre.fsm.v1.ContactCreate.checks:type_name -> cadastre.fsm.v1.CheckReport
+	189, // 281: cadastre.fsm.v1.ContactUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
+	183, // 282: cadastre.fsm.v1.ContactUpdate.voice:type_name -> cadastre.fsm.v1.Phone
+	183, // 283: cadastre.fsm.v1.ContactUpdate.fax:type_name -> cadastre.fsm.v1.Phone
+	185, // 284: cadastre.fsm.v1.ContactUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	184, // 285: cadastre.fsm.v1.ContactUpdate.disclose:type_name -> cadastre.fsm.v1.Disclose
+	231, // 286: cadastre.fsm.v1.ContactUpdate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
+	245, // 287: cadastre.fsm.v1.ContactUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	245, // 288: cadastre.fsm.v1.ContactUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	245, // 289: cadastre.fsm.v1.ContactUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	171, // 290: cadastre.fsm.v1.ContactUpdate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	90,  // 291: cadastre.fsm.v1.ContactUpdate.checks:type_name -> cadastre.fsm.v1.CheckReport
+	190, // 292: cadastre.fsm.v1.PostalInfoChange.address:type_name -> cadastre.fsm.v1.Address
+	229, // 293: cadastre.fsm.v1.HostCreate.ttls:type_name -> cadastre.fsm.v1.TTL
+	245, // 294: cadastre.fsm.v1.HostCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	229, // 295: cadastre.fsm.v1.HostUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
+	245, // 296: cadastre.fsm.v1.HostUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	245, // 297: cadastre.fsm.v1.HostUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	245, // 298: cadastre.fsm.v1.HostUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	198, // 299: cadastre.fsm.v1.DelegationSigner.key:type_name -> cadastre.fsm.v1.PublicKey
+	196, // 300: cadastre.fsm.v1.DomainCreate.contacts:type_name -> cadastre.fsm.v1.DomainContact
+	185, // 301: cadastre.fsm.v1.DomainCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	197, // 302: cadastre.fsm.v1.DomainCreate.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	198, // 303: cadastre.fsm.v1.DomainCreate.keys:type_name -> cadastre.fsm.v1.PublicKey
+	204, // 304: cadastre.fsm.v1.DomainCreate.fee:type_name -> cadastre.fsm.v1.Fee
+	229, // 305: cadastre.fsm.v1.DomainCreate.ttls:type_name -> cadastre.fsm.v1.TTL
+	245, // 306: cadastre.fsm.v1.DomainCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	199, // 307: cadastre.fsm.v1.DomainCreate.host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
+	261, // 308: cadastre.fsm.v1.DomainCreate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	263, // 309: cadastre.fsm.v1.DomainCreate.claims_notices:type_name -> cadastre.fsm.v1.ClaimsNotice
+	265, // 310: cadastre.fsm.v1.DomainCreate.signed_mark:type_name -> cadastre.fsm.v1.SignedMark
+	196, // 311: cadastre.fsm.v1.DomainUpdate.add_contacts:type_name -> cadastre.fsm.v1.DomainContact
+	196, // 312: cadastre.fsm.v1.DomainUpdate.remove_contacts:type_name -> cadastre.fsm.v1.DomainContact
+	185, // 313: cadastre.fsm.v1.DomainUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	197, // 314: cadastre.fsm.v1.DomainUpdate.remove_ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	198, // 315: cadastre.fsm.v1.DomainUpdate.remove_keys:type_name -> cadastre.fsm.v1.PublicKey
+	197, // 316: cadastre.fsm.v1.DomainUpdate.add_ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	198, // 317: cadastre.fsm.v1.DomainUpdate.add_keys:type_name -> cadastre.fsm.v1.PublicKey
+	229, // 318: cadastre.fsm.v1.DomainUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
+	245, // 319: cadastre.fsm.v1.DomainUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	245, // 320: cadastre.fsm.v1.DomainUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	245, // 321: cadastre.fsm.v1.DomainUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	199, // 322: cadastre.fsm.v1.DomainUpdate.add_host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
+	204, // 323: cadastre.fsm.v1.DomainRenew.fee:type_name -> cadastre.fsm.v1.Fee
+	204, // 324: cadastre.fsm.v1.DomainRestoreRequest.fee:type_name -> cadastre.fsm.v1.Fee
+	207, // 325: cadastre.fsm.v1.DomainServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	207, // 326: cadastre.fsm.v1.DomainServerTransfer.case:type_name -> cadastre.fsm.v1.Case
+	207, // 327: cadastre.fsm.v1.DomainServerDelete.case:type_name -> cadastre.fsm.v1.Case
+	207, // 328: cadastre.fsm.v1.DomainServerRestore.case:type_name -> cadastre.fsm.v1.Case
+	207, // 329: cadastre.fsm.v1.DomainServerRenew.case:type_name -> cadastre.fsm.v1.Case
+	214, // 330: cadastre.fsm.v1.DomainServerSet.name_servers:type_name -> cadastre.fsm.v1.NameServerSet
+	215, // 331: cadastre.fsm.v1.DomainServerSet.ds:type_name -> cadastre.fsm.v1.DelegationSignerSet
+	207, // 332: cadastre.fsm.v1.DomainServerSet.case:type_name -> cadastre.fsm.v1.Case
+	197, // 333: cadastre.fsm.v1.DelegationSignerSet.records:type_name -> cadastre.fsm.v1.DelegationSigner
+	207, // 334: cadastre.fsm.v1.RegistrarMove.case:type_name -> cadastre.fsm.v1.Case
+	208, // 335: cadastre.fsm.v1.PlanAction.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
+	213, // 336: cadastre.fsm.v1.PlanAction.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
+	84,  // 337: cadastre.fsm.v1.PlanAction.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
+	209, // 338: cadastre.fsm.v1.PlanAction.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
+	211, // 339: cadastre.fsm.v1.PlanAction.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
+	210, // 340: cadastre.fsm.v1.PlanAction.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
+	218, // 341: cadastre.fsm.v1.PlanAction.undo:type_name -> cadastre.fsm.v1.Undo
+	216, // 342: cadastre.fsm.v1.PlanAction.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
+	220, // 343: cadastre.fsm.v1.PlanItem.seen:type_name -> cadastre.fsm.v1.LogPlace
+	221, // 344: cadastre.fsm.v1.PlanItem.parts:type_name -> cadastre.fsm.v1.UndoPart
+	222, // 345: cadastre.fsm.v1.PlanItem.remarks:type_name -> cadastre.fsm.v1.PlanRemark
+	220, // 346: cadastre.fsm.v1.UndoPart.first:type_name -> cadastre.fsm.v1.LogPlace
+	220, // 347: cadastre.fsm.v1.UndoPart.last:type_name -> cadastre.fsm.v1.LogPlace
+	217, // 348: cadastre.fsm.v1.PlanAdd.action:type_name -> cadastre.fsm.v1.PlanAction
+	219, // 349: cadastre.fsm.v1.PlanAdd.items:type_name -> cadastre.fsm.v1.PlanItem
+	217, // 350: cadastre.fsm.v1.PlanStart.action:type_name -> cadastre.fsm.v1.PlanAction
+	207, // 351: cadastre.fsm.v1.PlanStart.case:type_name -> cadastre.fsm.v1.Case
+	207, // 352: cadastre.fsm.v1.HostServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	207, // 353: cadastre.fsm.v1.ContactServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	232, // 354: cadastre.fsm.v1.DomainTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	204, // 355: cadastre.fsm.v1.DomainTransferRequest.fee:type_name -> cadastre.fsm.v1.Fee
+	232, // 356: cadastre.fsm.v1.ContactTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	244, // 357: cadastre.fsm.v1.ZonePublish.changes:type_name -> cadastre.fsm.v1.OwnerChange
+	246, // 358: cadastre.fsm.v1.OrgCreate.roles:type_name -> cadastre.fsm.v1.OrgRole
+	182, // 359: cadastre.fsm.v1.OrgCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	183, // 360: cadastre.fsm.v1.OrgCreate.voice:type_name -> cadastre.fsm.v1.Phone
+	183, // 361: cadastre.fsm.v1.OrgCreate.fax:type_name -> cadastre.fsm.v1.Phone
+	247, // 362: cadastre.fsm.v1.OrgCreate.contacts:type_name -> cadastre.fsm.v1.OrgContact
+	247, // 363: cadastre.fsm.v1.OrgUpdate.add_contacts:type_name -> cadastre.fsm.v1.OrgContact
+	247, // 364: cadastre.fsm.v1.OrgUpdate.remove_contacts:type_name -> cadastre.fsm.v1.OrgContact
+	246, // 365: cadastre.fsm.v1.OrgUpdate.add_roles:type_name -> cadastre.fsm.v1.OrgRole
+	246, // 366: cadastre.fsm.v1.OrgUpdate.remove_roles:type_name -> cadastre.fsm.v1.OrgRole
+	189, // 367: cadastre.fsm.v1.OrgUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
+	183, // 368: cadastre.fsm.v1.OrgUpdate.voice:type_name -> cadastre.fsm.v1.Phone
+	183, // 369: cadastre.fsm.v1.OrgUpdate.fax:type_name -> cadastre.fsm.v1.Phone
+	207, // 370: cadastre.fsm.v1.OrgServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	232, // 371: cadastre.fsm.v1.KeyrelayCreate.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	253, // 372: cadastre.fsm.v1.KeyrelayCreate.keys:type_name -> cadastre.fsm.v1.RelayedKey
+	198, // 373: cadastre.fsm.v1.RelayedKey.key:type_name -> cadastre.fsm.v1.PublicKey
+	255, // 374: cadastre.fsm.v1.MaintenanceItem.types:type_name -> cadastre.fsm.v1.MaintenanceText
+	256, // 375: cadastre.fsm.v1.MaintenanceItem.systems:type_name -> cadastre.fsm.v1.MaintenanceSystem
+	255, // 376: cadastre.fsm.v1.MaintenanceItem.descriptions:type_name -> cadastre.fsm.v1.MaintenanceText
+	257, // 377: cadastre.fsm.v1.MaintenanceItem.intervention:type_name -> cadastre.fsm.v1.MaintenanceIntervention
+	254, // 378: cadastre.fsm.v1.MaintenanceCreate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	254, // 379: cadastre.fsm.v1.MaintenanceUpdate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	261, // 380: cadastre.fsm.v1.LaunchPhase.phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	4,   // 381: cadastre.fsm.v1.TmchLoad.step:type_name -> cadastre.fsm.v1.TmchLoad.Step
+	267, // 382: cadastre.fsm.v1.TmchLoad.put:type_name -> cadastre.fsm.v1.TmchEntry
+	125, // 383: cadastre.fsm.v1.TmchLoad.lease:type_name -> cadastre.fsm.v1.OutboxLease
+	5,   // 384: cadastre.fsm.v1.LordnStep.step:type_name -> cadastre.fsm.v1.LordnStep.Step
+	293, // 385: cadastre.fsm.v1.LordnStep.results:type_name -> cadastre.fsm.v1.LordnStep.Result
+	125, // 386: cadastre.fsm.v1.LordnStep.lease:type_name -> cadastre.fsm.v1.OutboxLease
+	200, // 387: cadastre.fsm.v1.LaunchApplicationCreate.domain:type_name -> cadastre.fsm.v1.DomainCreate
+	264, // 388: cadastre.fsm.v1.LaunchApplicationCreate.codes:type_name -> cadastre.fsm.v1.LaunchCode
+	261, // 389: cadastre.fsm.v1.LaunchApplicationUpdate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	201, // 390: cadastre.fsm.v1.LaunchApplicationUpdate.change:type_name -> cadastre.fsm.v1.DomainUpdate
+	261, // 391: cadastre.fsm.v1.LaunchApplicationDelete.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	283, // 392: cadastre.fsm.v1.ObjectImport.objects:type_name -> cadastre.fsm.v1.ImportedObject
+	279, // 393: cadastre.fsm.v1.ObjectImport.source:type_name -> cadastre.fsm.v1.FollowedSource
+	241, // 394: cadastre.fsm.v1.ImportedObject.transfer:type_name -> cadastre.fsm.v1.Transfer
+	200, // 395: cadastre.fsm.v1.ImportedObject.domain:type_name -> cadastre.fsm.v1.DomainCreate
+	192, // 396: cadastre.fsm.v1.ImportedObject.host:type_name -> cadastre.fsm.v1.HostCreate
+	187, // 397: cadastre.fsm.v1.ImportedObject.contact:type_name -> cadastre.fsm.v1.ContactCreate
+	73,  // 398: cadastre.fsm.v1.ImportedObject.registrar:type_name -> cadastre.fsm.v1.RegistrarCreate
+	287, // 399: cadastre.fsm.v1.ImportedObject.periods:type_name -> cadastre.fsm.v1.ImportedPeriod
+	288, // 400: cadastre.fsm.v1.ImportedObject.agreed_prices:type_name -> cadastre.fsm.v1.ImportedPrices
+	285, // 401: cadastre.fsm.v1.ImportedObject.checks:type_name -> cadastre.fsm.v1.ImportedCheck
+	286, // 402: cadastre.fsm.v1.ImportedObject.deadline:type_name -> cadastre.fsm.v1.ImportedDeadline
+	284, // 403: cadastre.fsm.v1.ImportedObject.dry_run:type_name -> cadastre.fsm.v1.ImportDryRun
+	290, // 404: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
+	197, // 405: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	127, // 406: cadastre.fsm.v1.WebhookProgress.Report.revision:type_name -> cadastre.fsm.v1.EventPlace
+	127, // 407: cadastre.fsm.v1.WebhookProgress.Report.after:type_name -> cadastre.fsm.v1.EventPlace
+	132, // 408: cadastre.fsm.v1.WebhookProgress.Report.attempts:type_name -> cadastre.fsm.v1.WebhookAttempt
+	409, // [409:409] is the sub-list for method output_type
+	409, // [409:409] is the sub-list for method input_type
+	409, // [409:409] is the sub-list for extension type_name
+	409, // [409:409] is the sub-list for extension extendee
+	0,   // [0:409] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -28968,6 +29044,7 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_ReportSent)(nil),
 		(*Command_ZoneDsMissing)(nil),
 		(*Command_ZoneWalked)(nil),
+		(*Command_ZoneDsTtlSeen)(nil),
 		(*Command_DisclosureGrant)(nil),
 		(*Command_DisclosureRevoke)(nil),
 		(*Command_DisclosureRecord)(nil),
@@ -29072,11 +29149,11 @@ func file_fsm_fsmpb_command_proto_init() {
 	file_fsm_fsmpb_command_proto_msgTypes[73].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[88].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[123].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[181].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[182].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[194].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[206].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[210].OneofWrappers = []any{
+	file_fsm_fsmpb_command_proto_msgTypes[183].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[195].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[207].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[211].OneofWrappers = []any{
 		(*PlanAction_DomainServerUpdate)(nil),
 		(*PlanAction_DomainServerSet)(nil),
 		(*PlanAction_DomainLock)(nil),
@@ -29086,19 +29163,19 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*PlanAction_Undo)(nil),
 		(*PlanAction_RegistrarMove)(nil),
 	}
-	file_fsm_fsmpb_command_proto_msgTypes[222].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[236].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[242].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[246].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[223].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[237].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[243].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[247].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[268].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[248].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[269].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   287,
+			NumMessages:   288,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -187,6 +187,9 @@ func zoneGenerators() []generator {
 			k := g.zoneKey()
 			return &fsmpb.ZoneDSMissing{Tld: string(k.TLD), Id: pick(g, "", k.ID)}
 		}},
+		{"zone_ds_ttl_seen", "keys", 1, byCluster(), func(g *dice) proto.Message {
+			return &fsmpb.ZoneDSTTLSeen{Tld: g.tld(), TtlSeconds: pick[uint32](g, 300, 172800)}
+		}},
 		{"zone_walked", "keys", 1, byCluster(), func(g *dice) proto.Message {
 			answered := []*fsmpb.ServerAddress{{Name: "a.nic.example", Address: pick(g, "192.0.2.1", "2001:db8::1")}}
 			return &fsmpb.ZoneWalked{Tld: g.tld(), Answered: answered, Fails: g.oneIn(3)}

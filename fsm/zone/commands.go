@@ -90,6 +90,11 @@ var commands = map[protoreflect.Name]core.Row{
 		Target:  core.About(registry.KindTLD, (*fsmpb.ZoneDSMissing).GetTld),
 		Handler: core.Handle(checkZoneDSMissing, zoneDSMissing),
 	},
+	"zone_ds_ttl_seen": {
+		Title: "TTL of the DS record seen at the parent", Since: registry.LevelSeenDSTTL, From: core.FromCluster, Relay: core.LeaderOnly(),
+		Target:  core.About(registry.KindTLD, (*fsmpb.ZoneDSTTLSeen).GetTld),
+		Handler: core.Handle(checkZoneDSTTLSeen, zoneDSTTLSeen),
+	},
 	"zone_walked": {
 		Title: "Name servers of the zone checked", Since: registry.LevelLiveZones, From: core.FromCluster, Relay: core.LeaderOnly(),
 		Target:  core.About(registry.KindTLD, (*fsmpb.ZoneWalked).GetTld),

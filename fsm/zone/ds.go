@@ -116,7 +116,7 @@ func checkSigningChange(ctx *core.Context, old, next *registry.TLD) error {
 		return core.Refuse(registry.CodeStatusProhibits, "signing.denial", is.Denial.String(),
 			"the DS record has not left the zone %s yet: see cadastre zone status", parent.Name)
 	}
-	if until := policy.CachedUntil(old, gone, policy.DSTTL(old), guard.DSUntil); ctx.Now().Before(until) {
+	if until := policy.CachedUntil(old, gone, policy.LongestDSTTL(old, guard.SeenDSTTLSeconds), guard.DSUntil); ctx.Now().Before(until) {
 		return core.Refuse(registry.CodeStatusProhibits, "signing.denial", is.Denial.String(),
 			"the DS record at the parent has not left caches until %s", until.Format(time.RFC3339))
 	}
@@ -234,6 +234,20 @@ func zoneDSMissing(ctx *core.Context, c *fsmpb.ZoneDSMissing) (*fsmpb.Result, er
 	return core.OK(), nil
 }
 
+// zoneDSTTLSeen records the longest TTL that the parent's DS records have had. A shorter one proves
+// nothing, since the answer may come from a resolver's cache.
+func zoneDSTTLSeen(ctx *core.Context, c *fsmpb.ZoneDSTTLSeen) (*fsmpb.Result, error) {
+	tld, err := ctx.RequireTLD(registry.DomainName(c.GetTld()))
+	if err != nil {
+		return nil, err
+	}
+	if guard := ctx.Tx().ZoneGuard(tld.Name); c.GetTtlSeconds() > guard.SeenDSTTLSeconds {
+		guard.SeenDSTTLSeconds = c.GetTtlSeconds()
+		ctx.Tx().PutZoneGuard(tld.Name, &guard)
+	}
+	return core.OK(), nil
+}
+
 // parentPointsTo reports whether the parent has the DS record of k, a successor in a rollover. If
 // this registry serves the parent zone too, the record can be there before anybody has reported
 // seeing it.
@@ -258,7 +272,8 @@ func requireDSExpired(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey)
 		return nil
 	}
 	guard := ctx.Tx().ZoneGuard(tld.Name)
-	if until := policy.CachedUntil(tld, core.Later(k.DSLeftAt, guard.DSGoneAt), policy.DSTTL(tld), guard.DSUntil); ctx.Now().Before(until) {
+	ttl := policy.LongestDSTTL(tld, guard.SeenDSTTLSeconds)
+	if until := policy.CachedUntil(tld, core.Later(k.DSLeftAt, guard.DSGoneAt), ttl, guard.DSUntil); ctx.Now().Before(until) {
 		return core.Refuse(registry.CodeStatusProhibits, "id", k.ID,
 			"resolvers may have the key's DS record in their caches until %s: retire it after that", until.UTC().Format(time.RFC3339))
 	}

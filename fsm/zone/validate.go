@@ -69,6 +69,11 @@ func checkZoneDSMissing(k *core.Checker, c *fsmpb.ZoneDSMissing) {
 	}
 }
 
+func checkZoneDSTTLSeen(k *core.Checker, c *fsmpb.ZoneDSTTLSeen) {
+	k.Name("tld", c.GetTld())
+	k.Require(c.GetTtlSeconds() <= policy.MaxDSTTLSeconds, "ttl_seconds", "", "keys wait for a week at most")
+}
+
 func checkZoneKeyRetire(k *core.Checker, c *fsmpb.ZoneKeyRetire) {
 	k.Name("tld", c.GetTld())
 	checkZoneKeyID(k, "id", c.GetId())

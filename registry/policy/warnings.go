@@ -27,8 +27,8 @@ func Warnings(tld *registry.TLD) []string {
 	warn(len(p.ApexServers) == 1, "there is a single name server in apex_servers: if it fails, the TLD is gone")
 	warn(len(p.ApexServers) > 1 && shareOneNetwork(p.ApexServers),
 		"all name servers in apex_servers are in one network: if it fails, the TLD is gone (RFC 2182 section 3.1)")
-	warn(IsOfCountry(tld.Name) && slices.ContainsFunc(p.Escrow, func(r registry.EscrowRecipient) bool { return !r.AllRegistrars }),
-		"a recipient under [[escrow]] lacks all_registrars = true: its deposits leave out registrars without an IANA number, as those of a country mostly are, and their names")
+	warn(IsCountryCode(tld.Name) && slices.ContainsFunc(p.Escrow, func(r registry.EscrowRecipient) bool { return !r.AllRegistrars }),
+		"a recipient under [[escrow]] has all_registrars = false: its deposits leave out registrars without an IANA number, as those of a country mostly are, and their names")
 	warn(p.Parking.IsOn() && !IsOfCountry(tld.Name), "parking is on: ICANN's registry agreement does not allow a gTLD to publish addresses for its domains")
 	warn((p.Automation.DS || p.Automation.CSYNC) && slices.Contains(p.Approval.NeededFor, registry.NeedDelegation),
 		"changes of delegations need manual review, so [automation] changes no name that the review applies to")
@@ -60,6 +60,14 @@ func Warnings(tld *registry.TLD) []string {
 // SecondLevelWarnings returns warnings about settings that were probably overlooked for tld, a new
 // zone below parent.
 func SecondLevelWarnings(parent, tld *registry.TLD) []string {
+	warnings := directSaleWarnings(parent, tld)
+	if len(parent.Policy.Escrow) > 0 && len(tld.Policy.Escrow) == 0 {
+		warnings = append(warnings, fmt.Sprintf("%s has deposits, but %s has escrow = []: its names are in none of them", parent.Name, tld.Name))
+	}
+	return warnings
+}
+
+func directSaleWarnings(parent, tld *registry.TLD) []string {
 	above := &parent.Policy
 	own := &tld.Policy
 	hasOtherPrices := own.CreatePriceMinor != above.CreatePriceMinor || own.RenewPriceMinor != above.RenewPriceMinor

@@ -58,6 +58,15 @@ func DSTTL(tld *registry.TLD) time.Duration {
 	return time.Duration(orDefault(tld.Policy.Signing.DSTTLSeconds, defaultDSTTLSeconds)) * time.Second
 }
 
+// MaxDSTTLSeconds limits the TTL of the parent's DS set that keys wait for. Resolvers keep no record
+// for longer (RFC 8767 section 4).
+const MaxDSTTLSeconds = 7 * 86400
+
+// LongestDSTTL is the longer of DSTTL and the TTL that the DS set at the parent was seen to have.
+func LongestDSTTL(tld *registry.TLD, seenSeconds uint32) time.Duration {
+	return max(DSTTL(tld), time.Duration(seenSeconds)*time.Second)
+}
+
 // MaxZoneTTL is the longest time that a resolver keeps a record of the zone, and so its signature.
 func MaxZoneTTL(tld *registry.TLD) time.Duration {
 	p := &tld.Policy
@@ -110,7 +119,7 @@ func checkSigning(s *registry.SigningPolicy) string {
 		return "zones are signed with algorithm 13 (ECDSA P-256), 15 (Ed25519) or 8 (RSA-2048)"
 	case s.Layout > registry.LayoutSplit:
 		return "the layout of keys is csk or ksk-zsk"
-	case s.DNSKEYTTLSeconds > maxDNSKEYTTL || s.PropagationSeconds > maxPropagation || s.DSTTLSeconds > maxDNSKEYTTL:
+	case s.DNSKEYTTLSeconds > maxDNSKEYTTL || s.PropagationSeconds > maxPropagation || s.DSTTLSeconds > MaxDSTTLSeconds:
 		return "the TTLs and the propagation delay are at most a week"
 	case s.ZSKLifetimeDays > maxZSKLifetimeDays:
 		return "a ZSK is replaced after ten years at the latest"

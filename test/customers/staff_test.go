@@ -26,6 +26,7 @@ redemption_days = 30
 pending_delete_days = 5
 transfer_pending_days = 5
 restore_report_days = 7
+contacts_at_transfer = "stay"
 max_name_servers = 13
 max_contacts = 12
 allow_private_addresses = true

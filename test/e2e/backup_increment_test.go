@@ -26,7 +26,7 @@ func TestStoryIncrementalBackup(t *testing.T) {
 	n, folder := o.node("n1"), t.TempDir()
 	plain, err := os.ReadFile(n.Config)
 	must(err)
-	withoutBackups := regexp.MustCompile(`(?m)^\[backup\]\n([^\[].*\n)*`).ReplaceAllString(string(plain), "")
+	withoutBackups := string(withoutBackupTable(plain))
 	must(os.WriteFile(n.Config, []byte(withoutBackups+"\n[backup]\nfolder = '"+folder+"'\nincremental = true\n"), 0o600))
 	startAndSave := func(count int) (newest string) {
 		o.start("n1")
@@ -65,4 +65,9 @@ func TestStoryIncrementalBackup(t *testing.T) {
 	o.start("n1")
 	o.waitVoters("n1", 1)
 	requireLines(t, "history", o.operate("n1", "history", "registrar-b"), "written between the backups")
+}
+
+// withoutBackupTable returns a node's settings without [backup], so that a test can append its own.
+func withoutBackupTable(config []byte) []byte {
+	return regexp.MustCompile(`(?m)^\[backup\]\n(([^\[\n].*)?\n)*`).ReplaceAll(config, nil)
 }

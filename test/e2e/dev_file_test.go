@@ -30,7 +30,8 @@ func TestStoryDevFromFile(t *testing.T) {
 	}
 	c := devtest.Start(t, program(t), "--nodes", "1", "-f", file)
 	for command, want := range map[string]string{
-		"tld show ge": "create_price = '30.00'", "billing settings": "Asia/Tbilisi", "registrar show house": "Trial Registry", "epp check domain ქართული.ge": "avail=1",
+		"tld show ge": "create_price = '30.00'", "tld show ge --json": `"parent_server": ""`,
+		"billing settings": "Asia/Tbilisi", "registrar show house": "Trial Registry", "epp check domain ქართული.ge": "avail=1",
 	} {
 		if got := c.MustCLI(strings.Fields(command)...); !strings.Contains(got, want) {
 			t.Errorf("%s lacks %q:\n%s", command, want, got)
@@ -48,6 +49,9 @@ func TestStoryDevFromFile(t *testing.T) {
 		}
 	}
 	c.MustCLI("history", "demo.ge")
+	if status := c.CLI("status").Stdout; !strings.Contains(status, "1 of 1 voters") || strings.Contains(status, "leaves the machines") {
+		t.Errorf("the status of a trial is\n%s", status)
+	}
 	config, err := os.ReadFile(c.Node("n1").Config)
 	if err != nil || !strings.Contains(string(config), "Trial Registry") {
 		t.Fatalf("the site lacks the registry's name: %v\n%s", err, config)

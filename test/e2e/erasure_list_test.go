@@ -3,7 +3,6 @@ package e2e
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -33,7 +32,7 @@ func TestStoryErasureListOfANode(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	withoutBackups := regexp.MustCompile(`(?m)^\[backup\]\n([^\[].*\n)*`).ReplaceAllString(string(plain), "")
+	withoutBackups := string(withoutBackupTable(plain))
 	must(os.WriteFile(n.Config, []byte(withoutBackups+"\n[backup]\nfolder = '"+folder+"'\n"), 0o600))
 	must(os.CopyFS(older, os.DirFS(n.Data)))
 	o.start("n1")

@@ -333,10 +333,10 @@ func (s limitStory) listLimits() []inputLimit {
 		}, "3 labels reserved", "more than 1048576 bytes"},
 		{"reserved patterns", 2000, func(n int) string { return s.command(reserve, numbered(n, "bank%d*\n")) }, "2000 labels reserved", "at most 2000"},
 		// There is no dry run, and a million labels take long to store. So this file is read for a TLD that does not
-		// exist, and ends at its first batch. The premium file is stored in full, in the same way.
+		// exist, and nothing is sent. The premium file is stored in full.
 		{"labels in a reserved file", 1_000_000, func(n int) string {
 			return s.command("reserved load --tld missing -f FILE", numbered(n, "r%d\n"))
-		}, "0 of 1000000 labels are done", "more than 1000000 labels"},
+		}, "no such TLD", "more than 1000000 labels"},
 		{"labels in a premium file", 1_000_000, func(n int) string {
 			return s.command("premium load --tld example -f FILE", numbered(n, "p%d,a,9,9,9\n"))
 		}, "1000000 labels loaded", "more than 1000000 names"},

@@ -21,6 +21,10 @@ import (
 const nestedPolicy = `name = "{tld}"
 roid_suffix = "NESTED"
 currency = "EUR"
+create_price = "0"
+renew_price = "0"
+transfer_price = "0"
+restore_price = "0"
 min_period_years = 1
 max_period_years = 10
 min_name_servers = 1

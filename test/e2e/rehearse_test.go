@@ -224,7 +224,7 @@ func TestStoryRehearsalOnDailyBackups(t *testing.T) {
 	o.restore("--config", n.Config, "--from", kept)
 	config, err := os.ReadFile(n.Config)
 	if err == nil {
-		err = os.WriteFile(n.Config, fmt.Appendf(config, "\n[backup]\nfolder = %q\nincremental = true\n", dir), 0o600)
+		err = os.WriteFile(n.Config, fmt.Appendf(withoutBackupTable(config), "\n[backup]\nfolder = %q\nincremental = true\n", dir), 0o600)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -137,9 +137,10 @@ func TestStorySetupThreeNodes(t *testing.T) {
 		script += fmt.Sprintf("unshare --mount sh -ec 'mount --bind files%[1]s machine; cd home%[1]s\n%[2]s\n"+
 			"sed -i \"s/listen = .[0-9.]*:/listen = \\\"127.0.0.%[1]s:/\" ../machine/node.toml\n%[3]s' 2> log%[1]s &\n", n, join, run)
 	}
-	script += "until cadastre status > status; do sleep 0.1; done\ncat status\ndig +short @127.0.0.3 example SOA\ncadastre tld apply --dry-run -f machine/example.toml"
+	script += "until cadastre status > status; grep -q 'survives the loss of 1' status; do sleep 0.1; done\ncat status\n" +
+		"dig +short @127.0.0.3 example SOA\ncadastre tld apply --dry-run -f machine/example.toml"
 	out := play(script)
-	for _, want := range []string{"3 of 3 voters are up", "a.nic.example. hostmaster.nic.example.", "0 lines differ"} {
+	for _, want := range []string{"3 of 3 voters are up", "none leaves the machines", "a.nic.example. hostmaster.nic.example.", "0 lines differ"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("%q is missing:\n%s", want, out)
 		}

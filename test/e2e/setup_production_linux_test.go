@@ -43,8 +43,9 @@ func TestStoryProductionPage(t *testing.T) {
 	if commands > maxSetupCommands {
 		t.Errorf("the page needs %d commands", commands)
 	}
-	// Mail would otherwise wait for a minute.
-	page := strings.NewReplacer("https://acme-v02.api.letsencrypt.org/directory", "https://acme.test/dir", "mail.user", "mail.interval = '1s'\nmail.user").Replace(manual[productionPage])
+	// Mail would otherwise wait for a minute, and the page's loop for a bucket.
+	page := strings.NewReplacer("https://acme-v02.api.letsencrypt.org/directory", "https://acme.test/dir",
+		"mail.user", "backup.destination_removed = true\nmail.interval = '1s'\nmail.user").Replace(manual[productionPage])
 	page, again, _ := strings.Cut(page, "## Run setup again")
 	runOnMachines(t, withPebble(t), slices.Concat(
 		[]productionStep{scriptStep(t, "outside.sh", workstation), scriptStep(t, "names.sh", workstation, "1", "2", "3", "4")},

@@ -111,7 +111,7 @@ func TestMakeUpgradeData(t *testing.T) {
 	config := c.Node("n1").Config
 	text, err := os.ReadFile(config)
 	noError(t, err)
-	noError(t, os.WriteFile(config, fmt.Appendf(text, "\n[backup]\nfolder = %q\nincremental = true\n", folder), 0o600))
+	noError(t, os.WriteFile(config, fmt.Appendf(withoutBackupTable(text), "\n[backup]\nfolder = %q\nincremental = true\n", folder), 0o600))
 	saveIncrement(t, c, folder, "base")
 
 	fillKept(t, c, &m)

@@ -109,7 +109,7 @@ func startYear(t *testing.T, start time.Time, files map[string]string) *yearStor
 		config = fmt.Appendf(config, "\n[mail]\nrelay = %q\nca_file = %q\nuser = %q\npassword_file = %q\nfrom = 'notices@nic.test'\ninterval = '100ms'\n",
 			relay.Address, relay.CAFile, relay.User, relay.PasswordFile)
 		if n.ID == "n1" {
-			config = fmt.Appendf(config, "[backup]\nfolder = %q\nincremental = true\n", y.values["backups"])
+			config = fmt.Appendf(withoutBackupTable(config), "[backup]\nfolder = %q\nincremental = true\n", y.values["backups"])
 		}
 		noError(t, os.WriteFile(n.Config, config, 0o600))
 		y.o.startWith(before, n.ID)

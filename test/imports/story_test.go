@@ -121,10 +121,15 @@ func (s *story) writePolicy(level string) string {
 	return s.write(level+".toml", fmt.Sprintf(`name = %q
 roid_suffix = %q
 currency = "EUR"
+create_price = "0"
+renew_price = "0"
+transfer_price = "0"
+restore_price = "0"
 min_period_years = 1
 max_period_years = 10
 redemption_days = 30
 pending_delete_days = 5
+contacts_at_transfer = "stay"
 max_name_servers = 13
 host_attributes = %t
 apex_ttl_seconds = 3600

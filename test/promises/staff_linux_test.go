@@ -46,6 +46,7 @@ min_period_years = 1
 max_period_years = 10
 transfer_pending_days = %[12]d
 restore_report_days = 7
+contacts_at_transfer = "stay"
 min_name_servers = 1
 max_name_servers = 13
 max_contacts = 10

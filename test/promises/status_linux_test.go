@@ -45,7 +45,7 @@ func (s *story) awaitFinding(pattern string) {
 		if err != nil {
 			return err
 		}
-		if !needsPerson || !slices.ContainsFunc(all, func(f finding) bool { return key.MatchString(f.Key) }) {
+		if !needsPerson || !slices.ContainsFunc(all, func(f finding) bool { return key.MatchString(f.Key) && f.Urgency != "note" }) {
 			return fmt.Errorf("it does not warn of %s: %+v", pattern, all)
 		}
 		return nil
@@ -54,10 +54,11 @@ func (s *story) awaitFinding(pattern string) {
 
 // awaitCleanStatus requires that the status warns of nothing present. It rightly still counts the elections,
 // stalled disks and copies of the state of the last hour, into which the story packs the faults of years.
+// It also rightly warns of the backups, since the nodes have a storage for backups only before a restore.
 func (s *story) awaitCleanStatus() {
-	ofThePast := regexp.MustCompile(`^(Elections|DiskStalls|RepeatedInstalls)/`)
+	expected := regexp.MustCompile(`^(Elections|DiskStalls|RepeatedInstalls|OffsiteStopped)/`)
 	isWarning := func(f finding) bool { return f.Urgency != "note" }
-	isPresent := func(f finding) bool { return isWarning(f) && !ofThePast.MatchString(f.Key) }
+	isPresent := func(f finding) bool { return isWarning(f) && !expected.MatchString(f.Key) }
 	s.t.Helper()
 	s.holdSoon(othersCarryOn, "the status", func() error {
 		all, needsPerson, err := s.findings()

@@ -185,6 +185,10 @@ func (s *story) policyFile(p policy) string {
 	text := fmt.Sprintf(`name = %q
 roid_suffix = "ZONES"
 currency = "EUR"
+create_price = "0"
+renew_price = "0"
+transfer_price = "0"
+restore_price = "0"
 min_period_years = 1
 max_period_years = 10
 auto_renew = true

@@ -176,7 +176,7 @@ func (p *planner) restored(k *registry.ZoneKey) {
 		dsLeftAt = k.ObservedAt
 		keySetUntil = policy.CachedUntil(p.TLD, k.DSLeftAt, time.Duration(policy.DNSKEYTTLSeconds(p.TLD))*time.Second, p.Guard.KeySetUntil)
 	}
-	until := policy.CachedUntil(p.TLD, dsLeftAt, policy.DSTTL(p.TLD), p.Guard.DSUntil)
+	until := policy.CachedUntil(p.TLD, dsLeftAt, policy.LongestDSTTL(p.TLD, p.Guard.SeenDSTTLSeconds), p.Guard.DSUntil)
 	switch {
 	case k.AwaitsConfirmation():
 		p.wait(k, time.Time{}, "an operator to confirm the parent's DS record")
@@ -303,7 +303,7 @@ func (p *planner) ready(k *registry.ZoneKey) {
 		until = k.StateAt
 	}
 	if !k.Emergency {
-		until = policy.CachedUntil(p.TLD, until, policy.DSTTL(p.TLD), p.Guard.DSUntil)
+		until = policy.CachedUntil(p.TLD, until, policy.LongestDSTTL(p.TLD, p.Guard.SeenDSTTLSeconds), p.Guard.DSUntil)
 	}
 	if p.Now.Before(until) {
 		p.wait(k, until, "the DS record of its predecessor to leave caches")
@@ -397,7 +397,8 @@ func (p *planner) parentFollowed(k *registry.ZoneKey) bool {
 			p.wait(k, time.Time{}, p.toPointTo(fmt.Sprintf("key %d", successor.Tag)))
 			return false
 		}
-		if !p.over(k, policy.CachedUntil(p.TLD, successor.DSSeenAt, policy.DSTTL(p.TLD), p.Guard.DSUntil), "its DS record to leave caches") {
+		ttl := policy.LongestDSTTL(p.TLD, p.Guard.SeenDSTTLSeconds)
+		if !p.over(k, policy.CachedUntil(p.TLD, successor.DSSeenAt, ttl, p.Guard.DSUntil), "its DS record to leave caches") {
 			return false
 		}
 	}

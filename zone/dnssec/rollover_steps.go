@@ -45,7 +45,7 @@ func (p *planner) activeEntry() *registry.ZoneKey {
 
 // dsCached returns until when caches may have a DS set that the parent replaced at the given time.
 func (p *planner) dsCached(replaced time.Time) time.Time {
-	return policy.CachedUntil(p.TLD, replaced, policy.DSTTL(p.TLD), p.Guard.DSUntil)
+	return policy.CachedUntil(p.TLD, replaced, policy.LongestDSTTL(p.TLD, p.Guard.SeenDSTTLSeconds), p.Guard.DSUntil)
 }
 
 // stepForLostKey returns the next step for a zone that lacks the private half of an active key.

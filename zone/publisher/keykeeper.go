@@ -43,8 +43,8 @@ type KeeperConfig struct {
 	// Lost says of a key that is not at hand whether no voter has its private half; nil: none has.
 	Lost func(ctx context.Context, id string) bool
 	// ParentTags asks a server of the parent, or a resolver, which of the keys the zone's DS set points to, and returns
-	// their ids, and "" if it points to others; nil: nobody is asked.
-	ParentTags func(ctx context.Context, server string, tld *registry.TLD, keys []registry.ZoneKey) ([]string, error)
+	// their ids, and "" if it points to others, and the TTL of the set; nil: nobody is asked.
+	ParentTags func(ctx context.Context, server string, tld *registry.TLD, keys []registry.ZoneKey) (ids []string, ttlSeconds uint32, err error)
 	// Lagging returns a validator that does not serve a zone at the serial or a later one, or ""; nil: there is none.
 	Lagging func(ctx context.Context, zone registry.DomainName, serial uint32) string
 	Logger  *slog.Logger

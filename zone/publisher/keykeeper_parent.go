@@ -8,6 +8,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 	"cadastre/zone"
 	"cadastre/zone/dnssec"
@@ -92,13 +93,26 @@ func (k *Keeper) askParent(ctx context.Context, zone *dnssec.RolloverInput, plan
 		return false, nil
 	}
 	server := zone.TLD.Policy.Signing.ParentServer
-	ids, err := k.ParentTags(ctx, server, zone.TLD, zone.Keys)
+	ids, ttlSeconds, err := k.ParentTags(ctx, server, zone.TLD, zone.Keys)
+	if err == nil {
+		err = k.recordTTL(ctx, zone, ttlSeconds) // no key goes on the strength of an answer whose TTL is not recorded
+	}
 	k.parents[zone.TLD.Name] = parentAnswer{queriedAt: time.Now(), at: zone.Now, ids: ids, known: err == nil}
 	if err != nil {
 		return false, fmt.Errorf("ask %s for the DS set: %w", server, err)
 	}
 	recorded, err := k.recordParent(ctx, zone, ids)
 	return recorded || plan.Confirm, err
+}
+
+// recordTTL records the TTL of the parent's DS set if it is longer than any before.
+func (k *Keeper) recordTTL(ctx context.Context, zone *dnssec.RolloverInput, seconds uint32) error {
+	seconds = min(seconds, policy.MaxDSTTLSeconds)
+	if seconds <= zone.Guard.SeenDSTTLSeconds || zone.Level < registry.LevelSeenDSTTL {
+		return nil
+	}
+	seen := &fsmpb.ZoneDSTTLSeen{Tld: string(zone.TLD.Name), TtlSeconds: seconds}
+	return k.proposeForKeys(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneDsTtlSeen{ZoneDsTtlSeen: seen}})
 }
 
 // recordParent records in the state where seen, the keys that the parent points to, differs from

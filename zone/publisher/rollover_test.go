@@ -314,7 +314,9 @@ func TestParentKeepsTheOldAlgorithm(t *testing.T) {
 	parent := []string{old}
 	ask := func() { // a new keeper asks at once
 		cfg := n.keeper.KeeperConfig
-		cfg.ParentTags = func(context.Context, string, *registry.TLD, []registry.ZoneKey) ([]string, error) { return parent, nil }
+		cfg.ParentTags = func(context.Context, string, *registry.TLD, []registry.ZoneKey) ([]string, uint32, error) {
+			return parent, 0, nil
+		}
 		n.keeper = publisher.NewKeeper(cfg)
 		n.rest(t)
 	}
@@ -334,6 +336,36 @@ func TestParentKeepsTheOldAlgorithm(t *testing.T) {
 	parent = parent[1:]
 	ask()
 	n.advance(t, 25*time.Hour)
+	n.want(t, "CSK13 withdrawn, CSK15 active")
+}
+
+// TestOldKeyWaitsForTheTTLOfTheParent has a parent whose DS records live for two days, although the policy assumes one.
+// The later answers come from a cache, in which the TTL has run down.
+func TestOldKeyWaitsForTheTTLOfTheParent(t *testing.T) {
+	n := newRollingNode(t, registry.SigningPolicy{Denial: registry.DenialNSEC3, ParentServer: "parent.test:53"})
+	n.operate(t, &fsmpb.Command{Reason: "test", Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: &fsmpb.FeatureLevelRaise{Level: registry.MaxFeatureLevel}}})
+	fill(t, n)
+	answer := func(id string, ttlSeconds uint32) { // a new keeper asks at once
+		cfg := n.keeper.KeeperConfig
+		cfg.ParentTags = func(context.Context, string, *registry.TLD, []registry.ZoneKey) ([]string, uint32, error) {
+			return []string{id}, ttlSeconds, nil
+		}
+		n.keeper = publisher.NewKeeper(cfg)
+		n.rest(t)
+	}
+	old := n.zoneKeys(t)[0].ID
+	answer(old, 2*86400)
+	n.roll(t, 15, false, registry.KeyCSK)
+	n.advance(t, 3*day)
+	n.advance(t, 2*time.Hour)
+	for _, k := range n.zoneKeys(t) {
+		if k.ID != old {
+			answer(k.ID, 600)
+		}
+	}
+	n.advance(t, 48*time.Hour)
+	n.want(t, "CSK13 active, CSK15 ready")
+	n.advance(t, 2*time.Hour)
 	n.want(t, "CSK13 withdrawn, CSK15 active")
 }
 

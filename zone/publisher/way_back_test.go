@@ -52,8 +52,8 @@ func (w *trial) lead(t *testing.T) {
 	w.keeper = publisher.NewKeeper(publisher.KeeperConfig{
 		Proposer: w.node, Viewer: w.node, Custody: w.store, Logger: logger, Alarms: &w.keyAlarms,
 		Held: func(_ context.Context, id string) bool { return w.has(t, id) },
-		ParentTags: func(context.Context, string, *registry.TLD, []registry.ZoneKey) ([]string, error) {
-			return w.parent, nil
+		ParentTags: func(context.Context, string, *registry.TLD, []registry.ZoneKey) ([]string, uint32, error) {
+			return w.parent, 0, nil
 		},
 	})
 }

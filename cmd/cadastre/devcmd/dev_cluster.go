@@ -133,6 +133,7 @@ func (d *devCluster) prepareNode(ca *identity.CA, m devMember) error {
 		},
 		API:     node.APIConfig{Listen: d.settings.address(m, devcluster.PortAPI)},
 		Metrics: node.MetricsConfig{Listen: d.settings.address(m, devcluster.PortMetrics), Profiles: true},
+		Backup:  node.BackupConfig{DestinationRemoved: true}, // a trial has nothing to lose
 		Log:     node.LogConfig{Level: "info", Format: "text"},
 	}
 	if d.registry != nil {

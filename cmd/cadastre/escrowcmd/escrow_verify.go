@@ -114,8 +114,12 @@ func (c *depositCheck) readPolicy(file string) error {
 		return nil
 	}
 	text, err := os.ReadFile(file)
+	if err != nil {
+		return err
+	}
+	decoded, err := document.Decode(bytes.NewReader(text), file)
 	if err == nil {
-		c.tld, err = document.Read(bytes.NewReader(text), file)
+		c.tld, err = decoded.Rules()
 	}
 	return err
 }

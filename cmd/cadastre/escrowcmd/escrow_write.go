@@ -117,7 +117,7 @@ func (w *depositWrite) followPolicy(cmd *cobra.Command, client *cli.Client) erro
 		}))]
 	}
 	if !cmd.Flags().Changed("all-registrars") {
-		w.request.AllRegistrars = recipient.GetAllRegistrars() || (recipient == nil && policy.IsOfCountry(registry.DomainName(w.request.GetTld())))
+		w.request.AllRegistrars = recipient.GetAllRegistrars() || (recipient == nil && policy.IsCountryCode(registry.DomainName(w.request.GetTld())))
 	}
 	if !cmd.Flags().Changed("part-mb") {
 		w.request.PartMb = recipient.GetPartMb()

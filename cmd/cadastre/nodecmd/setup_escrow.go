@@ -1,20 +1,14 @@
 package nodecmd
 
-import (
-	"fmt"
-
-	"cadastre/registry"
-	"cadastre/registry/policy"
-)
+import "cadastre/registry"
 
 // escrowExample returns a commented-out [[escrow]] block to append to a policy that has no
-// recipient of deposits. The registrars of a country-code TLD have no IANA numbers, so its deposits
-// need all_registrars.
+// recipient of deposits.
 func escrowExample(tld *registry.TLD) string {
 	if len(tld.Policy.Escrow) > 0 {
 		return ""
 	}
-	return fmt.Sprintf(`
+	return `
 # To send daily deposits, complete this block and remove each "# "; see docs/operators/icann.md.
 # [[escrow]]
 # to = 'sftp://user@host:22/folder/'
@@ -23,6 +17,5 @@ func escrowExample(tld *registry.TLD) string {
 # -----BEGIN PGP PUBLIC KEY BLOCK-----
 # (the rest of the recipient's public key)
 # '''
-# all_registrars = %t
-`, policy.IsOfCountry(tld.Name))
+`
 }

@@ -10,7 +10,7 @@ import (
 )
 
 func TestTheExampleOfARecipientHoldsAllNamesOfACountry(t *testing.T) {
-	for name, wanted := range map[registry.DomainName]bool{"no": true, "co.uk": true, "bank": false} {
+	for name, wanted := range map[registry.DomainName]bool{"no": true, "co.uk": true, "xn--p1ai": true, "bank": false} {
 		tld := document.Default(name, []registry.ApexServer{{Name: "ns.provider.test"}})
 		text, err := document.TOML(tld)
 		if err != nil {

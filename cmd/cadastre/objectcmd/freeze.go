@@ -2,7 +2,9 @@ package objectcmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -16,15 +18,16 @@ import (
 func NewFreezeCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	var (
-		tld, reason string
-		all         bool
+		tld, reason  string
+		all, isAlone bool
 	)
 	cmd := &cobra.Command{
 		Use:   "freeze on|off --tld TLD",
 		Short: "Freeze or unfreeze changes by registrars",
 		Long: `While a TLD is frozen (or all TLDs, with --all), registrars' changes are answered with 2400 (try
 again later). Expiry, purges and automatic transfers wait too. Queries, poll messages, DNS and staff
-commands still work.`,
+commands still work. The freeze of a TLD, and its end, also cover the second levels. A level that was
+frozen before the TLD stays frozen.`,
 		Example:   "  cadastre freeze on --tld example --reason 'stolen credentials'\n  cadastre freeze off --tld example --reason 'over'",
 		Args:      cobra.ExactArgs(1),
 		ValidArgs: []string{"on", "off"},
@@ -50,34 +53,76 @@ commands still work.`,
 			command := &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_Freeze{Freeze: freeze}}
 			text := map[bool]string{true: " is frozen.", false: " goes on."}[freeze.GetOn()]
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				var levels []string
+				if !all && !isAlone {
+					list, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
+					if err != nil {
+						return cli.UserError(err)
+					}
+					levels = levelsCoveredBy(a, freeze, list.GetTlds())
+				}
 				result, err := client.Commit(ctx, command)
 				if err != nil {
 					return err
 				}
-				if !all {
-					printLevelsLeftOut(ctx, a, client, registry.DomainName(freeze.GetTld()))
+				levels, err = freezeLevels(ctx, client, levels, freeze.GetOn(), reason)
+				if err != nil {
+					return fmt.Errorf("%s%s But %w", what, text, err)
 				}
-				return a.PrintResult(map[string]any{"tld": freeze.GetTld(), "frozen": freeze.GetOn(), "raft_index": result.GetIndex()}, what+text)
+				lines := what + text
+				for _, level := range levels {
+					lines += "\n." + level + text
+				}
+				return a.PrintResult(map[string]any{"tld": freeze.GetTld(), "frozen": freeze.GetOn(), "second_levels": levels, "raft_index": result.GetIndex()}, lines)
 			})
 		},
 	}
 	flags.AddFlags(cmd)
 	cmd.Flags().StringVar(&tld, "tld", "", "the TLD")
 	cmd.Flags().BoolVar(&all, "all", false, "everything")
+	cmd.Flags().BoolVar(&isAlone, "without-second-levels", false, "with --tld: leave its second levels as they are")
+	cmd.MarkFlagsMutuallyExclusive("all", "without-second-levels")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }
 
-// printLevelsLeftOut names the zones below a TLD, which its freeze does not reach.
-func printLevelsLeftOut(ctx context.Context, a *cli.App, client *cli.Client, tld registry.DomainName) {
-	ctx, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
-	defer cancel()
-	list, _ := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{}) // the change is made, and must not seem to have failed
-	for _, zone := range list.GetTlds() {
-		if registry.DomainName(zone.GetName()).IsBelow(tld) {
-			a.Printf("This does not reach .%s: to include it, repeat the command with --tld %[1]s.\n", zone.GetName())
+// levelsCoveredBy returns the zones below a TLD that its freeze, or the end of it, is to reach.
+func levelsCoveredBy(a *cli.App, freeze *fsmpb.Freeze, zones []*clusterpb.TLD) (levels []string) {
+	var sinceMs int64
+	for _, zone := range zones {
+		if zone.GetName() == freeze.GetTld() {
+			sinceMs = zone.GetFrozenSinceMs()
 		}
 	}
+	for _, zone := range zones {
+		switch {
+		case !registry.DomainName(zone.GetName()).IsBelow(registry.DomainName(freeze.GetTld())):
+		case !freeze.GetOn() && zone.GetFrozenSinceMs() != 0 && zone.GetFrozenSinceMs() < sinceMs:
+			a.Printf(".%s was frozen before .%s, and stays frozen.\n", zone.GetName(), freeze.GetTld())
+		default:
+			levels = append(levels, zone.GetName())
+		}
+	}
+	return levels
+}
+
+// freezeLevels begins or ends the freezes of the levels, and returns those that were not in that state already.
+func freezeLevels(ctx context.Context, client *cli.Client, levels []string, on bool, reason string) ([]string, error) {
+	changed := []string{}
+	var failures []string
+	for _, level := range levels {
+		_, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_Freeze{Freeze: &fsmpb.Freeze{Tld: level, On: on}}})
+		switch {
+		case err == nil:
+			changed = append(changed, level)
+		case !errors.Is(err, registry.CodeStatusProhibits):
+			failures = append(failures, fmt.Sprintf("--tld %s (%v)", level, err))
+		}
+	}
+	if len(failures) > 0 {
+		return nil, fmt.Errorf("you must repeat the command with %s", strings.Join(failures, " and with "))
+	}
+	return changed, nil
 }
 
 // NewNoteCommand returns the command "note".

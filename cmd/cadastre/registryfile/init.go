@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -25,7 +26,7 @@ type answers struct {
 	taxRate, taxNumber, iban, price, directPrice           string
 	nodes, domain, relay, acme                             string
 	backup, backupHostKey, parentServer                    string
-	secondLevels, atExpiry, nameServers                    string
+	secondLevels, buyers, atExpiry, nameServers            string
 }
 
 // question is one question of "cadastre init". It fills one field of answers, and a flag can answer
@@ -92,8 +93,10 @@ func (w *answers) optionalQuestions() []question {
 	proposeNone := func() (string, bool) { return none, false }
 	return []question{
 		{"parent-server", "server of the parent zone, such as k.root-servers.net, that the nodes ask every ten minutes to check " +
-			"the delegation and to confirm DS records for you, or none", &w.parentServer, proposeNone},
+			"the delegation and to confirm DS records for you, or none", &w.parentServer, func() (string, bool) { return w.proposedParent(), false }},
 		{"second-levels", "second levels under which you register names too, such as \"co org\", or none", &w.secondLevels, proposeNone},
+		{"buyers", "who may buy in each second level, as LEVEL=anybody, or as LEVEL=review if staff must approve each order",
+			&w.buyers, func() (string, bool) { return w.proposedBuyers(), len(w.levelNames()) == 0 }},
 		{"at-expiry", "what a registrar's name does if it is not renewed in time: renew at the registrar's cost, or expire",
 			&w.atExpiry, func() (string, bool) { return renews, false }},
 		{"name-servers", "present name servers of the TLD if they are to stay, each as HOST or HOST=ADDRESS,ADDRESS, " +
@@ -102,6 +105,20 @@ func (w *answers) optionalQuestions() []question {
 }
 
 func (w *answers) allQuestions() []question { return append(w.questions(), w.optionalQuestions()...) }
+
+// rootServer is a name server of the root zone, which is the parent of every real TLD.
+const rootServer = "k.root-servers.net"
+
+// proposedParent returns a server of the root, unless the TLD is known not to be there: it has several
+// labels, or a name that is kept for tests and private use (RFC 6761, ISO 3166-1).
+func (w *answers) proposedParent() string {
+	private := regexp.MustCompile(`^(example|test|invalid|localhost|local|internal|onion|alt|home|corp|lan|aa|q[m-z]|x[a-z]|zz)$`)
+	name, err := registry.ParseTypedName(strings.TrimPrefix(w.tld, "."))
+	if err != nil || name.Labels() > 1 || private.MatchString(string(name)) {
+		return none
+	}
+	return rootServer
+}
 
 // countryCode returns the two letters of the registry's country.
 func (w *answers) countryCode() string {
@@ -128,7 +145,8 @@ func NewInitCommand(a *cli.App) *cobra.Command {
 		Short: "Write the file that describes a new registry",
 		Long: `Asks about your registry and writes registry.toml, which "cadastre setup -f" and "cadastre dev -f" read.
 A flag answers its question. At a terminal, it asks again if an answer does not work. From the country, it proposes the currency, the time zone, the calling
-code and the letters of names. It connects to nothing, and overwrites no file.`,
+code and the letters of names. For a real TLD it proposes to watch the root, and for second levels such as gov a
+review of each order. It connects to nothing, and overwrites no file.`,
 		Example: "  cadastre init\n  cadastre init --tld li --price 12.00 --direct-price none",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
@@ -174,8 +192,8 @@ func (w *answers) complete(a *cli.App, canAsk bool) error {
 		return &cli.UsageError{Reason: "without a terminal, give " + strings.Join(missing, ", ")}
 	}
 	for _, q := range w.optionalQuestions() {
-		proposal, _ := q.propose()
-		if canAsk && w.ask(a, input, q, proposal) != nil {
+		proposal, isSettled := q.propose()
+		if canAsk && (!isSettled || *q.answer != "") && w.ask(a, input, q, proposal) != nil {
 			a.Printf("%s\n", proposal)
 		}
 		*q.answer = cmp.Or(*q.answer, proposal)
@@ -212,6 +230,9 @@ func (w *answers) write(a *cli.App, path string) error {
 	if w.atExpiry != renews && w.atExpiry != expires {
 		return &cli.UsageError{Reason: "--at-expiry: " + w.mistakeIn("at-expiry")}
 	}
+	if _, mistake := w.buyersByLevel(); mistake != "" {
+		return &cli.UsageError{Reason: "--buyers: " + mistake}
+	}
 	if err := cli.WriteAtomic(path, w.text(), 0o644); err != nil {
 		return err
 	}
@@ -231,6 +252,9 @@ func (w *answers) write(a *cli.App, path string) error {
 		next += " Save the private SSH key for the storage beside it, in a file named " + backup.LoginFile + "."
 	} else if backup.LoginFile != "" {
 		next += " Save the storage's ACCESS-KEY:SECRET-KEY beside it, in a file named " + backup.LoginFile + "."
+	}
+	if parent := f.TLD.Policy.Signing.ParentServer; parent != "" {
+		next += " The nodes will ask " + parent + " about the delegation every ten minutes."
 	}
 	if w.nameServers != none {
 		next += " Your name servers must copy the zone from the nodes: see docs/operators/dns.md."

@@ -47,6 +47,9 @@ func (w *answers) mistakeIn(flag string) string {
 	case flag == "at-expiry" && w.atExpiry != renews && w.atExpiry != expires:
 		return "answer " + renews + " or " + expires
 	}
+	if _, mistake := w.buyersByLevel(); flag == "buyers" && mistake != "" {
+		return mistake
+	}
 	trial := standIns()
 	given := w.allQuestions()
 	for i, q := range trial.allQuestions() {

@@ -55,7 +55,7 @@ func TestInitAsksAgainAtOnce(t *testing.T) {
 		{"a fifth", "21"}, {"NL000099998B57"}, {"NL19ABNA0417164300", "NL91ABNA0417164300"}, {"20,000", "20000"}, {"free", "24.20"},
 		{"192.0.2", "192.0.2.1"}, {"no domain", "nic.xx"}, {"smtp.nic.test", "smtp.nic.test:587"}, {"perhaps", "no"},
 		{"s3", "sftp://depot@storage.test/backups"}, {"a key", standInHostKey}, {"no host", none},
-		{"co.yy", "co, .org.xx"}, {"never", "expire"}, {"ns.nic.xx", "ns.nic.xx=192.0.2.9,2001:db8::9 ns.provider.test"},
+		{"co.yy", "co, .org.xx"}, {"net=review", "org=review"}, {"never", "expire"}, {"ns.nic.xx", "ns.nic.xx=192.0.2.9,2001:db8::9 ns.provider.test"},
 	}
 	var (
 		w       answers
@@ -148,5 +148,40 @@ func TestEveryProposalIsValid(t *testing.T) {
 			}
 		}
 		seen[c.letters] = true
+	}
+}
+
+func TestInitProposesToWatchTheRootOfARealTLD(t *testing.T) {
+	const root = "k.root-servers.net:53"
+	for tld, want := range map[string]string{"nl": root, "bank": root, "рф": root, "example": "", "test": "", "xx": "", "co.uk": ""} {
+		w := standIns()
+		w.tld = tld
+		w.parentServer = ""
+		if err := w.complete(&cli.App{Stderr: io.Discard}, false); err != nil {
+			t.Fatal(err)
+		}
+		if got := mustParse(t, w.text()).TLD.Policy.Signing.ParentServer; got != want {
+			t.Errorf("%s has the parent %q, want %q", tld, got, want)
+		}
+	}
+}
+
+func TestInitAsksWhoMayBuyInEachLevel(t *testing.T) {
+	for typed, want := range map[string]string{"": "gov mil", "co=review": "co gov mil", "mil.example=anybody": "gov"} {
+		w := standIns()
+		w.secondLevels = "co gov mil"
+		var prompts strings.Builder
+		if err := w.complete(&cli.App{Stdin: strings.NewReader(typed + "\n"), Stderr: &prompts}, true); err != nil {
+			t.Fatal(err)
+		}
+		var withReview []string
+		for _, tld := range mustParse(t, w.text()).TLDs() {
+			if tld.Policy.Approval.Needs(registry.NeedCreate) {
+				withReview = append(withReview, tld.Name.FirstLabel())
+			}
+		}
+		if got := strings.Join(withReview, " "); got != want || !strings.Contains(prompts.String(), "[co=anybody gov=review mil=review]") {
+			t.Errorf("after %q, staff review %q, want %q\n%s", typed, got, want, prompts.String())
+		}
 	}
 }

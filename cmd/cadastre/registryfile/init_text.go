@@ -108,23 +108,6 @@ func (w *answers) writeNameServers(p *page) {
 	p.line("]")
 }
 
-func (w *answers) writeSecondLevels(p *page) {
-	if w.secondLevels == none {
-		return
-	}
-	for _, word := range strings.Fields(strings.ReplaceAll(w.secondLevels, ",", " ")) {
-		name := strings.Trim(word, ".")
-		if !strings.Contains(name, ".") {
-			name += "." + strings.TrimPrefix(w.tld, ".")
-		}
-		p.line("\n[[second_level]] # a copy of [tld]: add the keys in which it differs")
-		p.set("name = %s", name)
-		if w.directPrice != none {
-			p.line("# portal.applications = false # the site then does not offer its names")
-		}
-	}
-}
-
 func withDNSPort(server string) string {
 	if _, _, err := net.SplitHostPort(server); err == nil {
 		return server

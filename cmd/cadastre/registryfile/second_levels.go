@@ -79,7 +79,7 @@ func (l *secondLevel) startFrom(parent *registry.TLD, name registry.DomainName) 
 		return err
 	}
 	policy.FillLeftOut(nil, l.tld)
-	return courier.CheckRecipients(nil, l.tld.Policy.Escrow)
+	return courier.CheckRecipients(parent.Policy.Escrow, l.tld.Policy.Escrow)
 }
 
 // secondLevelWarnings leaves out those that the TLD has too.

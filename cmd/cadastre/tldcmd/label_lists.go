@@ -43,24 +43,32 @@ func (l *listFlags) require(withFile bool) error {
 	return nil
 }
 
-// sendBatches has commands for all the names applied, a batch after another, and says how far it came.
-// Each batch has the usual time limit. A long list takes more than that in all, so its ctx must have none.
+// sendBatches has commands for all the names applied, and prints the result.
 func sendBatches(ctx context.Context, a *cli.App, client *cli.Client, list *listFlags, count int, done string, command func(from, to int) *fsmpb.Command) error {
 	var waiting cli.PendingProposals
-	for from, to := range labellist.Batches(count) {
-		c := command(from, to)
-		c.Reason = list.reason
-		if _, err := client.Commit(ctx, c); err != nil && !waiting.Collect(err) {
-			if len(waiting) > 0 {
-				return fmt.Errorf("%d of %d labels wait for a second person: %w", from, count, err)
-			}
-			return fmt.Errorf("%d of %d labels are done: %w", from, count, err)
-		}
+	if err := commitBatches(ctx, client, count, list.reason, &waiting, command); err != nil {
+		return err
 	}
 	if err := waiting.Err(); err != nil {
 		return err
 	}
 	return a.PrintResult(map[string]any{"tld": list.tld, "labels": count}, fmt.Sprintf("%d labels %s under .%s.", count, done, list.tld))
+}
+
+// commitBatches sends one batch after another, and its error says how far it came. Batches that take a second person are added
+// to waiting. Each has the usual time limit. A long list takes more than that in all, so its ctx must have none.
+func commitBatches(ctx context.Context, client *cli.Client, count int, reason string, waiting *cli.PendingProposals, command func(from, to int) *fsmpb.Command) error {
+	for from, to := range labellist.Batches(count) {
+		c := command(from, to)
+		c.Reason = reason
+		if _, err := client.Commit(ctx, c); err != nil && !waiting.Collect(err) {
+			if len(*waiting) > 0 {
+				return fmt.Errorf("%d of %d labels wait for a second person: %w", from, count, err)
+			}
+			return fmt.Errorf("%d of %d labels are done: %w", from, count, err)
+		}
+	}
+	return nil
 }
 
 func newListLabelsCommand(a *cli.App, flags *cli.ConnFlags, reserved bool) *cobra.Command {

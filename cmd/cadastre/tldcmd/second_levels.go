@@ -3,6 +3,7 @@ package tldcmd
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"cadastre/cluster/clusterpb"
@@ -12,28 +13,39 @@ import (
 	"cadastre/registry/policy/document"
 )
 
-// secondLevel is a zone that a change of its parent leaves behind, unless --second-levels is given.
+// secondLevel is a zone that has the old value of a setting which changes in its parent.
 type secondLevel struct {
 	document.LeftBehind
 	current CurrentPolicy
 }
 
-// secondLevelDocument is a secondLevel in JSON.
+// follows reports whether the change reaches the level.
+func (l secondLevel) follows() bool { return len(l.Taken) > 0 }
+
+// secondLevelDocument has, in JSON, either the keys that a secondLevel takes over or those that it keeps.
 type secondLevelDocument struct {
 	TLD  registry.DomainName `json:"tld"`
 	Keys []string            `json:"keys"`
-	// Follows is set if the change covers this level too.
+	// Follows is set if the change covers these keys of the level too.
 	Follows bool `json:"follows"`
 }
 
-// readSecondLevels returns the levels that a change leaves behind. old is nil for a new TLD.
-func readSecondLevels(ctx context.Context, client *cli.Client, old, next *registry.TLD) (levels []secondLevel, err error) {
+// parentAmong returns the TLD directly above a name, or nil.
+func parentAmong(list *clusterpb.ListTLDsResponse, name registry.DomainName) *registry.TLD {
+	for _, listed := range list.GetTlds() {
+		if listed.GetName() == string(name.Parent()) {
+			return tldOfProto(listed)
+		}
+	}
+	return nil
+}
+
+// readSecondLevels returns the levels that have an old value after a change. old is nil for a new TLD.
+func (how *tldApplication) readSecondLevels(
+	ctx context.Context, client *cli.Client, list *clusterpb.ListTLDsResponse, old, next *registry.TLD,
+) (levels []secondLevel, err error) {
 	if old == nil {
 		return nil, nil
-	}
-	list, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
-	if err != nil {
-		return nil, cli.UserError(err)
 	}
 	var zones []*registry.TLD
 	policies := map[registry.DomainName]CurrentPolicy{}
@@ -51,7 +63,8 @@ func readSecondLevels(ctx context.Context, client *cli.Client, old, next *regist
 			zones = append(zones, current.tld)
 		}
 	}
-	for _, level := range document.LevelsLeftBehind(old, next, zones) {
+	reach := document.Reach{Servers: !how.withoutSecondLevels, Others: how.withSecondLevels}
+	for _, level := range document.LevelsLeftBehind(old, next, zones, reach) {
 		levels = append(levels, secondLevel{LeftBehind: level, current: policies[level.Present.Name]})
 	}
 	return levels, nil
@@ -60,25 +73,26 @@ func readSecondLevels(ctx context.Context, client *cli.Client, old, next *regist
 // reviewSecondLevels says what becomes of the levels. If they are to follow, it refuses a change that does not fit one of them.
 func (how *tldApplication) reviewSecondLevels(a *cli.App, levels []secondLevel) ([]secondLevelDocument, error) {
 	documents := []secondLevelDocument{}
+	isAnyKept := false
 	for _, level := range levels {
-		if own := level.OwnText(); own != "" && how.withSecondLevels {
+		if own := level.OwnText(); own != "" && (how.withSecondLevels || slices.Contains(level.Own, "apex_servers")) {
 			a.Printf("%s.\n", own)
 		}
-		if len(level.Keys) == 0 {
-			continue
+		if level.Misfit != nil {
+			return nil, fmt.Errorf("%s cannot follow, so nothing was changed: %w; --without-second-levels leaves it as it is", level.Present.Name, level.Misfit)
 		}
-		documents = append(documents, secondLevelDocument{TLD: level.Present.Name, Keys: level.Keys, Follows: how.withSecondLevels})
-		switch {
-		case !how.withSecondLevels:
-			a.Printf("%s, and keeps it.\n", level)
-		case level.Misfit != nil:
-			return nil, fmt.Errorf("%s cannot follow, so nothing was changed: %w", level.Present.Name, level.Misfit)
-		default:
-			a.Printf("%s, and gets the new one.\n", level)
+		if level.follows() {
+			documents = append(documents, secondLevelDocument{TLD: level.Present.Name, Keys: level.Taken, Follows: true})
+			a.Printf("%s, and gets the new one.\n", level.HasOld(level.Taken))
+		}
+		if len(level.Kept) > 0 {
+			isAnyKept = true
+			documents = append(documents, secondLevelDocument{TLD: level.Present.Name, Keys: level.Kept})
+			a.Printf("%s, and keeps it.\n", level.HasOld(level.Kept))
 		}
 	}
 	switch {
-	case len(documents) == 0, how.withSecondLevels:
+	case !isAnyKept, how.withoutSecondLevels:
 	case how.yes && !how.dryRun:
 		a.Printf("Change each of them with cadastre tld set or tld apply. Next time, --second-levels does that for you.\n")
 	default:
@@ -91,7 +105,7 @@ func (how *tldApplication) reviewSecondLevels(a *cli.App, levels []secondLevel) 
 func changeSecondLevels(ctx context.Context, client *cli.Client, levels []secondLevel, reason string, waiting *cli.PendingProposals) error {
 	var failures []string
 	for _, level := range levels {
-		if len(level.Keys) == 0 {
+		if !level.follows() {
 			continue
 		}
 		policy.FillLeftOut(level.Present, level.Next)
@@ -120,20 +134,24 @@ func PrintBuyers(a *cli.App, level *registry.TLD) {
 		where = "on the site and through its registrars"
 	}
 	if p.Approval.Needs(registry.NeedCreate) {
-		where += ", after a review by staff"
+		a.Printf("Staff review each order of a name in %s before it is granted.\n", level.Name)
+		return
 	}
 	a.Printf("%s can buy names in %s, %s. To restrict that, set approval.needed_for or portal.applications.\n", who, level.Name, where)
 }
 
-// printLackingLists names the loaded lists of a TLD, which a new level does not get.
-func printLackingLists(ctx context.Context, a *cli.App, client *cli.Client, level registry.DomainName) error {
-	for _, kind := range []string{"reserved", "premium"} {
-		page, err := client.ListLabels(ctx, &clusterpb.ListLabelsRequest{Tld: string(level.Parent()), Reserved: kind == "reserved"})
-		if err != nil {
+// printParentsLists says what a new level gets of the loaded lists of its parent.
+func printParentsLists(ctx context.Context, a *cli.App, client *cli.Client, level registry.DomainName) error {
+	for _, isReserved := range []bool{true, false} {
+		page, err := client.ListLabels(ctx, &clusterpb.ListLabelsRequest{Tld: string(level.Parent()), Reserved: isReserved})
+		switch {
+		case err != nil:
 			return cli.UserError(err)
-		}
-		if len(page.GetNames()) > 0 {
-			a.Printf("%s lacks the loaded list of %s names of %s. To give it one: cadastre %[2]s load -f FILE --tld %[1]s\n", level, kind, level.Parent())
+		case len(page.GetNames()) == 0:
+		case isReserved:
+			a.Printf("%s gets a copy of the loaded list of reserved names of %s.\n", level, level.Parent())
+		default:
+			a.Printf("%s lacks the loaded list of premium names of %s. To give it one: cadastre premium load -f FILE --tld %[1]s\n", level, level.Parent())
 		}
 	}
 	return nil

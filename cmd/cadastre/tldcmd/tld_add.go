@@ -25,8 +25,9 @@ func newTLDAddCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Short: "Add a second level, such as co.example, with its parent's rules",
 		Long: `Creates a zone directly under one of your TLDs, with a copy of that TLD's policy and the settings that
 you name, as for "cadastre tld set". It shows the differences and what it leaves out, and asks first.
-Later changes of the parent reach the copy only with --second-levels. The parent's house registrar
-gets the zone too.`,
+The zone also gets the parent's loaded reserved names and its house registrar. In a level such as gov
+or mil, staff review who gets a name, unless you set approval.needed_for. The copy follows a later
+change of the parent's name servers, and other changes only with --second-levels.`,
 		Example: "  cadastre tld add co.example\n  cadastre tld add org.example renew_price=6.00 direct.renew_price=12.10",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -42,7 +43,7 @@ gets the zone too.`,
 			if err != nil {
 				return err
 			}
-			return reviewAndApplyPolicy(cmd.Context(), a, flags, name, &how, func(current *registry.TLD) (*registry.TLD, error) {
+			return reviewAndApplyPolicy(cmd.Context(), a, flags, name, &how, func(current, _ *registry.TLD) (*registry.TLD, error) {
 				if current != nil {
 					return nil, fmt.Errorf("%s exists already; to change it: cadastre tld set %[1]s KEY=VALUE", name)
 				}
@@ -78,7 +79,7 @@ func readParent(cmd *cobra.Command, a *cli.App, flags *cli.ConnFlags, name regis
 		if err != nil || parent.tld == nil {
 			return err
 		}
-		return printLackingLists(ctx, a, client, name)
+		return printParentsLists(ctx, a, client, name)
 	})
 	if err == nil && parent.tld == nil {
 		err = fmt.Errorf("there is no TLD %s to start from; see: cadastre tld list", name.Parent())
@@ -93,11 +94,18 @@ func PrintLeftOut(a *cli.App, name registry.DomainName, keys []string) {
 	}
 }
 
-// AddSecondLevel creates a zone below a TLD of the cluster, and gives it to that TLD's house registrar.
+// AddSecondLevel creates a zone below a TLD of the cluster, copies that TLD's loaded reserved names, and
+// only then gives it to that TLD's house registrar. Each step has its own timeout.
 func AddSecondLevel(ctx context.Context, a *cli.App, client *cli.Client, tld *registry.TLD, reason string) (*fsmpb.Result, error) {
-	list, err := client.ListRegistrars(ctx, &clusterpb.ListRegistrarsRequest{})
+	reading, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
+	defer cancel()
+	list, err := client.ListRegistrars(reading, &clusterpb.ListRegistrarsRequest{})
 	if err != nil {
 		return nil, cli.UserError(err)
+	}
+	reserved, err := readReservedClasses(reading, client, string(tld.Name.Parent()))
+	if err != nil {
+		return nil, err
 	}
 	var houses []string
 	for _, r := range list.GetRegistrars() {
@@ -108,12 +116,27 @@ func AddSecondLevel(ctx context.Context, a *cli.App, client *cli.Client, tld *re
 	remedy := func(registrar string) string {
 		return fmt.Sprintf("cadastre registrar set %s --add-tld %s", shellword.Quote(registrar), tld.Name)
 	}
-	result, err := new(CurrentPolicy).replace(ctx, client, tld, reason)
-	if errors.Is(err, registry.CodeSecondPerson) && len(houses) > 0 {
-		return nil, fmt.Errorf("%w; once %s exists, its direct customers need: %s", err, tld.Name, remedy(houses[0]))
+	var steps []string // for a person to take if this command cannot
+	if len(reserved) > 0 {
+		steps = append(steps, fmt.Sprintf("cadastre reserved load --from-tld %s --tld %s", tld.Name.Parent(), tld.Name))
+	}
+	for _, house := range houses {
+		steps = append(steps, remedy(house))
+	}
+	result, err := new(CurrentPolicy).replace(reading, client, tld, reason)
+	if errors.Is(err, registry.CodeSecondPerson) && len(steps) > 0 {
+		return nil, fmt.Errorf("%w; once %s exists, it needs: %s", err, tld.Name, strings.Join(steps, "; "))
 	}
 	if err != nil {
 		return nil, err
+	}
+	var waiting cli.PendingProposals
+	err = loadReserved(ctx, client, string(tld.Name), reserved, reason, &waiting)
+	if err != nil {
+		return nil, fmt.Errorf("%s was created, but lacks reserved names: %w; it needs: %s", tld.Name, err, strings.Join(steps, "; "))
+	}
+	if err := waiting.Err(); err != nil {
+		return nil, fmt.Errorf("%s was created, but its reserved names wait: %w; after that, let registrars sell it: %s", tld.Name, err, remedy("ID"))
 	}
 	for _, house := range houses {
 		update := &fsmpb.RegistrarUpdate{Id: house, AddTlds: []string{string(tld.Name)}}

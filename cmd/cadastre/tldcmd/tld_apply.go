@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -23,7 +24,8 @@ import (
 type tldApplication struct {
 	file, reason          string
 	yes, dryRun, isStrict bool
-	withSecondLevels      bool
+	// withSecondLevels takes all changes to the second levels, and withoutSecondLevels not even the name servers.
+	withSecondLevels, withoutSecondLevels bool
 	// parent is set for a new second level that starts as a copy of it.
 	parent CurrentPolicy
 }
@@ -38,11 +40,12 @@ With "-f -" it reads standard input, which needs --yes. It lists prices that hav
 price_changes already override them. It warns about settings that are allowed but risky; with
 --strict it refuses them. It also warns of a name server under a customer's name on another level.
 If the rules on labels or registrants change, it counts the registered names that do not meet them.
-Those names stay, and can be renewed. It names the second levels that have the old value of a changed
-setting; with --second-levels it changes them too.
+Those names stay, and can be renewed. A second level that has the TLD's name servers follows their
+change. Other settings of which it has the old value change only with --second-levels.
 
-The file replaces the whole policy: a key that it leaves out gets its default. Only
-sacrificial_domain, contacts_at_transfer, transfer_codes and [approval] keep their current values.`,
+The file replaces the whole policy: a key that it leaves out gets its default. Only the prices, the
+periods of deletion, sacrificial_domain, contacts_at_transfer, transfer_codes and [approval] keep
+their current values. The file of a new TLD must state its four prices.`,
 		Example: "  cadastre tld apply -f example.toml\n  cadastre tld apply -f example.toml --dry-run",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -52,11 +55,11 @@ sacrificial_domain, contacts_at_transfer, transfer_codes and [approval] keep the
 			case how.file == "-" && !how.yes && !how.dryRun:
 				return &cli.UsageError{Reason: "-f - needs --yes, as the answer cannot come from standard input too"}
 			}
-			tld, err := ReadTLDFile(a, how.file)
+			file, err := decodeTLDFile(a, how.file)
 			if err != nil {
 				return err
 			}
-			return reviewAndApplyPolicy(cmd.Context(), a, flags, tld.Name, &how, func(*registry.TLD) (*registry.TLD, error) { return tld, nil })
+			return reviewAndApplyPolicy(cmd.Context(), a, flags, file.TLD, &how, file.Policy)
 		},
 	}
 	cmd.Flags().StringVarP(&how.file, "file", "f", "", "the policy file, TOML; - reads standard input")
@@ -67,6 +70,8 @@ sacrificial_domain, contacts_at_transfer, transfer_codes and [approval] keep the
 
 func (how *tldApplication) addSecondLevelsFlag(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&how.withSecondLevels, "second-levels", false, "also change the second levels that have the old value of a changed setting")
+	cmd.Flags().BoolVar(&how.withoutSecondLevels, "without-second-levels", false, "do not change the name servers of the second levels either")
+	cmd.MarkFlagsMutuallyExclusive("second-levels", "without-second-levels")
 }
 
 func (how *tldApplication) addFlags(cmd *cobra.Command) {
@@ -89,14 +94,14 @@ func (how *tldApplication) baseline(current *CurrentPolicy) *CurrentPolicy {
 func (how *tldApplication) apply(
 	ctx context.Context, a *cli.App, client *cli.Client, current *CurrentPolicy, tld *registry.TLD, levels []secondLevel,
 ) (*fsmpb.Result, error) {
+	if how.parent.tld != nil {
+		return AddSecondLevel(ctx, a, client, tld, how.reason)
+	}
 	applying, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
 	defer cancel()
-	if how.parent.tld != nil {
-		return AddSecondLevel(applying, a, client, tld, how.reason)
-	}
 	result, err := current.replace(applying, client, tld, how.reason)
 	var waiting cli.PendingProposals
-	if !how.withSecondLevels || (err != nil && !waiting.Collect(err)) {
+	if !slices.ContainsFunc(levels, secondLevel.follows) || (err != nil && !waiting.Collect(err)) {
 		return result, err
 	}
 	if err := changeSecondLevels(ctx, client, levels, how.reason, &waiting); err != nil {
@@ -105,10 +110,13 @@ func (how *tldApplication) apply(
 	return result, waiting.Err()
 }
 
-// reviewAndApplyPolicy applies what next makes of the policy in force, which is nil for a new TLD. It has one timeout
+// policyMaker makes a TLD's next policy of the one in force and of its parent's. Each is nil if there is none.
+type policyMaker func(inForce, parent *registry.TLD) (*registry.TLD, error)
+
+// reviewAndApplyPolicy applies the policy that next makes. It has one timeout
 // for reading and one for applying. Counting names and the user's answer, which come between them, may take longer.
 func reviewAndApplyPolicy(
-	ctx context.Context, a *cli.App, flags *cli.ConnFlags, name registry.DomainName, how *tldApplication, next func(*registry.TLD) (*registry.TLD, error),
+	ctx context.Context, a *cli.App, flags *cli.ConnFlags, name registry.DomainName, how *tldApplication, next policyMaker,
 ) error {
 	client, err := flags.Dial(ctx)
 	if err != nil {
@@ -121,7 +129,11 @@ func reviewAndApplyPolicy(
 	if err != nil {
 		return err
 	}
-	tld, err := next(current.tld)
+	zones, err := client.ListTLDs(reading, &clusterpb.ListTLDsRequest{})
+	if err != nil {
+		return cli.UserError(err)
+	}
+	tld, err := next(current.tld, parentAmong(zones, name))
 	if err != nil {
 		return err
 	}
@@ -133,10 +145,7 @@ func reviewAndApplyPolicy(
 			return err
 		}
 	}
-	warnings, err := current.complete(reading, client, tld)
-	if err != nil {
-		return err
-	}
+	warnings := current.complete(zones, tld)
 	ofPolicy := len(warnings) // --strict judges the file, and not what customers have registered
 	warnings = append(warnings, serverWarnings(reading, client, tld)...)
 	for _, warning := range warnings {
@@ -158,7 +167,7 @@ func reviewAndApplyPolicy(
 	if err != nil {
 		return err
 	}
-	levels, err := readSecondLevels(reading, client, current.tld, tld)
+	levels, err := how.readSecondLevels(reading, client, zones, current.tld, tld)
 	if err != nil {
 		return err
 	}
@@ -212,14 +221,23 @@ func reportMisfits(ctx context.Context, a *cli.App, client *cli.Client, present,
 	return misfits
 }
 
-// ReadTLDFile reads a policy document from a file, or from standard input if the name is "-".
-func ReadTLDFile(a *cli.App, file string) (*registry.TLD, error) {
-	in, closeFile, err := a.OpenInput(file)
+// ReadTLDFile reads the policy document of a cluster's first TLD.
+func ReadTLDFile(a *cli.App, path string) (*registry.TLD, error) {
+	file, err := decodeTLDFile(a, path)
+	if err != nil {
+		return nil, err
+	}
+	return file.Policy(nil, nil)
+}
+
+// decodeTLDFile reads a policy document from a file, or from standard input if the path is "-".
+func decodeTLDFile(a *cli.App, path string) (*document.File, error) {
+	in, closeFile, err := a.OpenInput(path)
 	if err != nil {
 		return nil, fmt.Errorf("read the policy file: %w", err)
 	}
 	defer closeFile()
-	return document.Read(in, cli.InputName(file))
+	return document.Decode(in, cli.InputName(path))
 }
 
 // CurrentPolicy is the policy of a TLD as operators see it, with what reports whether it is still
@@ -248,22 +266,16 @@ func ReadCurrentPolicy(ctx context.Context, client *cli.Client, name registry.Do
 }
 
 // complete makes tld the policy that is to follow p, and returns the warnings about it.
-func (p *CurrentPolicy) complete(ctx context.Context, client *cli.Client, tld *registry.TLD) ([]string, error) {
+func (p *CurrentPolicy) complete(zones *clusterpb.ListTLDsResponse, tld *registry.TLD) []string {
 	policy.FillLeftOut(p.tld, tld)
 	warnings := policy.Warnings(tld)
 	if p.tld != nil {
-		return warnings, nil
+		return warnings
 	}
-	tlds, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
-	if err != nil {
-		return nil, cli.UserError(err)
+	if parent := parentAmong(zones, tld.Name); parent != nil {
+		warnings = append(warnings, policy.SecondLevelWarnings(parent, tld)...)
 	}
-	for _, other := range tlds.GetTlds() {
-		if other.GetName() == string(tld.Name.Parent()) {
-			warnings = append(warnings, policy.SecondLevelWarnings(tldOfProto(other), tld)...)
-		}
-	}
-	return append(warnings, policy.FitNewTLD(tld, tlds.GetFeatureLevel())...), nil
+	return append(warnings, policy.FitNewTLD(tld, zones.GetFeatureLevel())...)
 }
 
 // difference returns the lines by which the policy in force and the new one differ.

@@ -31,7 +31,7 @@ the items of a list are separated by commas. docs/reference/tld-policy.md descri
 			if err != nil {
 				return err
 			}
-			return reviewAndApplyPolicy(cmd.Context(), a, flags, name, &how, func(current *registry.TLD) (*registry.TLD, error) {
+			return reviewAndApplyPolicy(cmd.Context(), a, flags, name, &how, func(current, _ *registry.TLD) (*registry.TLD, error) {
 				if current == nil {
 					return nil, fmt.Errorf("there is no TLD %s; see: cadastre tld list", name)
 				}

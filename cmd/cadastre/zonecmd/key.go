@@ -306,9 +306,9 @@ func newKeyDSGoneCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Use:   "ds-gone TLD",
 		Short: "Confirm that the parent has removed all DS records of a zone",
 		Long: `Confirms that no name server of the parent has a DS record for the zone. This is the first step in
-turning DNSSEC off. Once the record has expired from caches (ds_ttl_seconds plus propagation_seconds
-in the policy), you can set "signing.denial" to "none". "cadastre key ds-seen" undoes this
-confirmation.`,
+turning DNSSEC off. Once the record has expired from caches (ds_ttl_seconds in the policy, or a longer
+TTL that the parent has given, plus propagation_seconds), you can set "signing.denial" to "none".
+"cadastre key ds-seen" undoes this confirmation.`,
 		Example: "  cadastre key ds-gone example --reason 'the TLD leaves DNSSEC'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -21,10 +21,31 @@ import (
 // MaxBytes bounds a policy document: ten thousand reserved labels fit well.
 const MaxBytes = 1 << 20
 
-// Read reads and checks a policy document; name is for messages.
+// File is a policy document that is decoded. What the keys that it omits mean depends on the
+// policies in force.
+type File struct {
+	// TLD is the name of the TLD.
+	TLD registry.DomainName
+
+	name string
+	doc  reflect.Value
+	// tables has the keys that the document gives.
+	tables map[string]any
+}
+
+// Read reads and checks the policy document of a new TLD without a parent; name is for messages.
 func Read(r io.Reader, name string) (*registry.TLD, error) {
-	doc := reflect.New(Type()).Elem()
-	if err := setDefaults(doc); err != nil {
+	f, err := Decode(r, name)
+	if err != nil {
+		return nil, err
+	}
+	return f.Policy(nil, nil)
+}
+
+// Decode reads a policy document; name is for messages.
+func Decode(r io.Reader, name string) (*File, error) {
+	f := &File{name: name, doc: reflect.New(Type()).Elem()}
+	if err := setDefaults(f.doc); err != nil {
 		return nil, err
 	}
 	input, err := io.ReadAll(textfile.Reader(textfile.Limit(r, MaxBytes)))
@@ -32,19 +53,45 @@ func Read(r io.Reader, name string) (*registry.TLD, error) {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	text := dropExtendedLists(string(input))
-	if err := tomlfile.Decode(strings.NewReader(text), name, doc.Addr().Interface()); err != nil {
+	if err := tomlfile.Decode(strings.NewReader(text), name, f.doc.Addr().Interface()); err != nil {
 		return nil, err
+	}
+	if f.TLD, err = parseName(f.doc); err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	if err := tomlfile.Decode(strings.NewReader(text), name, &f.tables); err != nil {
+		return nil, err
+	}
+	return f, nil
+}
+
+// Policy returns the checked policy that the document stands for. inForce is nil for a new TLD, and
+// parent is nil unless the TLD is a second level.
+func (f *File) Policy(inForce, parent *registry.TLD) (*registry.TLD, error) {
+	doc := reflect.New(f.doc.Type()).Elem()
+	doc.Set(f.doc)
+	if err := f.fillOmitted(doc, inForce); err != nil {
+		return nil, fmt.Errorf("%s: %w", f.name, err)
 	}
 	tld, err := parse(doc)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
+		return nil, fmt.Errorf("%s: %w", f.name, err)
 	}
-	keys := map[string]any{}
-	if err := tomlfile.Decode(strings.NewReader(text), name, &keys); err != nil {
-		return nil, err
+	recordEmpty(f.tables, &tld.Policy)
+	includeAllRegistrars(f.tables, tld)
+	if parent != nil && !isGiven(f.tables, "escrow") {
+		tld.Policy.Escrow = slices.Clone(parent.Policy.Escrow)
 	}
-	recordEmpty(keys, &tld.Policy)
 	return tld, nil
+}
+
+// Rules returns the policy for a reader that needs no prices, so the document may omit them.
+func (f *File) Rules() (*registry.TLD, error) {
+	free := Default(f.TLD, []registry.ApexServer{{}})
+	p := &free.Policy
+	p.Currency = f.doc.FieldByName("Currency").String()
+	p.CreatePriceMinor, p.RenewPriceMinor, p.TransferPriceMinor, p.RestorePriceMinor = 0, 0, 0, 0
+	return f.Policy(free, nil)
 }
 
 // dropExtendedLists blanks the line "key = []" of each list to which [[key]] entries were appended.
@@ -72,11 +119,19 @@ func recordEmpty(keys map[string]any, p *registry.TLDPolicy) {
 	_, p.Approval.IsGiven = keys["approval"]
 }
 
-// parse converts the document and checks the policy as the cluster will.
-func parse(doc reflect.Value) (*registry.TLD, error) {
+func parseName(doc reflect.Value) (registry.DomainName, error) {
 	name, err := registry.ParseTypedName(strings.TrimPrefix(doc.FieldByName(nameField).String(), "."))
 	if err != nil {
-		return nil, &KeyError{Key: "name", Err: err}
+		return "", &KeyError{Key: "name", Err: err}
+	}
+	return name, nil
+}
+
+// parse converts the document and checks the policy as the cluster will.
+func parse(doc reflect.Value) (*registry.TLD, error) {
+	name, err := parseName(doc)
+	if err != nil {
+		return nil, err
 	}
 	tld := &registry.TLD{Name: name}
 	p := &tld.Policy

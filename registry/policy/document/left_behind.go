@@ -12,21 +12,34 @@ import (
 	"cadastre/registry"
 )
 
+// Reach says which changes of a TLD its second levels take over, if they have the old value.
+type Reach struct {
+	// Servers stands for the name servers, without which a level would leave the DNS.
+	Servers bool
+	// Others stands for the prices and all other settings.
+	Others bool
+}
+
 // LeftBehind is a second level that has the old values of settings which change in its parent.
 type LeftBehind struct {
 	// Present is the level as it is.
 	Present *registry.TLD
-	Keys    []string
+	// Keys are those settings. The change reaches the ones in Taken, and not the ones in Kept.
+	Keys, Taken, Kept []string
 	// Own are the changed keys for which it has a value of its own. A level may have only these.
 	Own []string
-	// Next has the new values of those keys. It is nil if they do not fit the level's other settings, and Misfit then says why.
+	// Next has the new values of Taken. It is nil if there are none, or if they do not fit the level's other settings, and
+	// Misfit then says why.
 	Next   *registry.TLD
 	Misfit error
 }
 
 // String says what the level has.
-func (l LeftBehind) String() string {
-	return fmt.Sprintf("%s has the old value of %s", l.Present.Name, strings.Join(l.Keys, ", "))
+func (l LeftBehind) String() string { return l.HasOld(l.Keys) }
+
+// HasOld says that the level has the old values of some of its Keys.
+func (l LeftBehind) HasOld(keys []string) string {
+	return fmt.Sprintf("%s has the old value of %s", l.Present.Name, strings.Join(keys, ", "))
 }
 
 // OwnText says which values of its own the level keeps, or is empty.
@@ -43,29 +56,32 @@ func (l LeftBehind) Reason(given string) string {
 }
 
 // LevelsLeftBehind returns those of the zones that a change of a TLD from old to next leaves behind, each before the levels below it.
-func LevelsLeftBehind(old, next *registry.TLD, zones []*registry.TLD) (levels []LeftBehind) {
+func LevelsLeftBehind(old, next *registry.TLD, zones []*registry.TLD, reach Reach) (levels []LeftBehind) {
 	for _, zone := range zones {
 		if zone.Name.Parent() != old.Name {
 			continue
 		}
-		level := follow(old, next, zone)
+		level := follow(old, next, zone, reach)
 		if len(level.Keys)+len(level.Own) > 0 {
 			levels = append(levels, level)
 		}
 		if level.Next != nil {
-			levels = append(levels, LevelsLeftBehind(zone, level.Next, zones)...)
+			levels = append(levels, LevelsLeftBehind(zone, level.Next, zones, reach)...)
 		}
 	}
 	return levels
 }
 
 // follow compares a level with the copies that SecondLevel would make before and after the change.
-func follow(old, next, zone *registry.TLD) LeftBehind {
+func follow(old, next, zone *registry.TLD, reach Reach) LeftBehind {
 	before := copyFor(old, zone)
 	after := copyFor(next, zone)
-	if reflect.DeepEqual(zone.Policy.ApexServers, old.Policy.ApexServers) && hasAddresses(zone.Policy.ApexServers) { // copied by hand
-		before.Policy.ApexServers = old.Policy.ApexServers
-		after.Policy.ApexServers = next.Policy.ApexServers
+	movesServers := hasSameHosts(zone, old) && !reflect.DeepEqual(old.Policy.ApexServers, next.Policy.ApexServers)
+	if movesServers { // a copy that was made by hand may have another order, and addresses
+		before.Policy.ApexServers = zone.Policy.ApexServers
+		if hasAddresses(zone.Policy.ApexServers) {
+			after.Policy.ApexServers = next.Policy.ApexServers
+		}
 	}
 	oldValues := valuesOf(before)
 	newValues := valuesOf(after)
@@ -82,15 +98,21 @@ func follow(old, next, zone *registry.TLD) LeftBehind {
 		case was == is, e.Value == is:
 		case e.Value == was:
 			level.Keys = append(level.Keys, e.Key)
-			place.Set(newValues[e.Key])
+			isOfServers := movesServers && (e.Key == "apex_servers" || e.Key == "soa.mname")
+			if (isOfServers && reach.Servers) || (!isOfServers && reach.Others) {
+				level.Taken = append(level.Taken, e.Key)
+				place.Set(newValues[e.Key])
+			} else {
+				level.Kept = append(level.Kept, e.Key)
+			}
 		default:
 			level.Own = append(level.Own, e.Key)
 		}
 	})
-	if len(level.Keys) == 0 {
+	if len(level.Taken) == 0 {
 		return level
 	}
-	if slices.Contains(level.Keys, "currency") && len(ownAmounts) > 0 {
+	if slices.Contains(level.Taken, "currency") && len(ownAmounts) > 0 {
 		level.Misfit = fmt.Errorf("its own amounts in %s would be in another currency", strings.Join(ownAmounts, ", "))
 		return level
 	}
@@ -111,6 +133,17 @@ func copyFor(parent, zone *registry.TLD) *registry.TLD {
 	clearOwnOfZone(&copied.Policy, zone.Name)
 	copied.Policy.NoSacrificialDomain = false
 	return copied
+}
+
+func hasSameHosts(a, b *registry.TLD) bool {
+	hostsOf := func(tld *registry.TLD) (hosts []registry.DomainName) {
+		for _, server := range tld.Policy.ApexServers {
+			hosts = append(hosts, server.Name)
+		}
+		slices.Sort(hosts)
+		return hosts
+	}
+	return slices.Equal(hostsOf(a), hostsOf(b))
 }
 
 func hasAddresses(servers []registry.ApexServer) bool {

@@ -32,7 +32,7 @@ func TestAChangeLeavesBehindTheLevelsWithTheOldValue(t *testing.T) {
 	change := func(values map[string]string, apex []registry.ApexServer) []document.LeftBehind {
 		next := must(document.WithEntries(old, values))
 		next.Policy.ApexServers = apex
-		return document.LevelsLeftBehind(old, next, zones)
+		return document.LevelsLeftBehind(old, next, zones, document.Reach{Servers: true, Others: true})
 	}
 
 	own := map[string]string{"signing.parent_server": "192.0.2.53:53", "first_serial": "7", "sacrificial_domain": "gone.xx"}
@@ -60,5 +60,36 @@ func TestAChangeLeavesBehindTheLevelsWithTheOldValue(t *testing.T) {
 	left = change(map[string]string{"max_period_years": "3"}, old.Policy.ApexServers)
 	if len(left) != 3 || left[0].Misfit != nil || left[2].Misfit == nil || left[2].Next != nil {
 		t.Errorf("three years at most do not fit only org.xx, but: %+v", left)
+	}
+}
+
+func TestALevelFollowsTheNameServersAlone(t *testing.T) {
+	withServers := func(name registry.DomainName, hosts ...registry.DomainName) *registry.TLD {
+		var servers []registry.ApexServer
+		for _, host := range hosts {
+			servers = append(servers, registry.ApexServer{Name: host})
+		}
+		return document.Default(name, servers)
+	}
+	old := withServers("xx", "a.old.test", "b.old.test")
+	next := withServers("xx", "a.new.test", "b.new.test")
+	next.Policy.RenewPriceMinor = 1200
+	zones := []*registry.TLD{
+		withServers("co.xx", "a.old.test", "b.old.test"), withServers("org.xx", "b.old.test", "a.old.test"), withServers("gov.xx", "a.old.test", "ns.state.test"),
+	}
+	for reach, want := range map[document.Reach]string{
+		{Servers: true}: "co.xx [soa.mname apex_servers] 1000 a.new.test; org.xx [apex_servers] 1000 a.new.test; ",
+		{Others: true}:  "co.xx [renew_price] 1200 a.old.test; org.xx [renew_price] 1200 b.old.test; gov.xx [renew_price soa.mname] 1200 a.old.test; ",
+		{}:              "",
+	} {
+		got := ""
+		for _, level := range document.LevelsLeftBehind(old, next, zones, reach) {
+			if next := level.Next; next != nil {
+				got += fmt.Sprintf("%s %v %d %s; ", next.Name, level.Taken, next.Policy.RenewPriceMinor, next.Policy.ApexServers[0].Name)
+			}
+		}
+		if got != want {
+			t.Errorf("%+v: %q, want %q", reach, got, want)
+		}
 	}
 }

@@ -72,6 +72,9 @@ func WithSettings(base *registry.TLD, settings tomlfile.Settings) (*registry.TLD
 	if _, isSet := settings["apex_servers"]; isSet {
 		start.Policy.ApexServers = nil
 	}
+	if _, isSet := settings["escrow"]; isSet {
+		start.Policy.Escrow = nil
+	}
 	doc := Of(&start)[0]
 	if err := settings.Decode(doc); err != nil {
 		return nil, err
@@ -84,5 +87,6 @@ func WithSettings(base *registry.TLD, settings tomlfile.Settings) (*registry.TLD
 		tld.Policy.SOAMName = tld.Policy.ApexServers[0].Name
 	}
 	recordEmpty(settings.Tables(), &tld.Policy)
+	includeAllRegistrars(settings.Tables(), tld)
 	return tld, nil
 }

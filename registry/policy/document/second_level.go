@@ -3,10 +3,20 @@ package document
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"cadastre/internal/tomlfile"
 	"cadastre/registry"
 )
+
+// officialLabels are those of second levels that countries keep for the state, its forces and its schools.
+const officialLabels = "ac edu go gob gouv gov government govt gub gv int judiciary jus leg mil mod parliament police sch"
+
+// IsOfficial reports whether the name of a second level is one such as gov.example, whose names the
+// public takes for official.
+func IsOfficial(level registry.DomainName) bool {
+	return slices.Contains(strings.Fields(officialLabels), level.FirstLabel())
+}
 
 // SecondLevel returns the policy of a new zone directly below the parent: a copy of the parent's with the
 // settings in the place of its own. It also returns the keys that it has not copied.
@@ -16,6 +26,7 @@ func SecondLevel(parent *registry.TLD, name registry.DomainName, settings tomlfi
 	}
 	base := &registry.TLD{Name: name, Policy: parent.Policy}
 	leftOut := clearOwnOfZone(&base.Policy, name)
+	ProtectLevel(base, parent)
 	leftOut = slices.DeleteFunc(leftOut, func(key string) bool { return settings[key] != nil })
 	if settings["apex_servers"] == nil {
 		settings = tomlfile.Settings{"soa.mname": string(parent.Policy.SOAMName)}.With(settings)
@@ -30,6 +41,18 @@ func SecondLevel(parent *registry.TLD, name registry.DomainName, settings tomlfi
 	return tld, leftOut, nil
 }
 
+// ProtectLevel gives a new second level the deposits of its parent. In an official one, it also has
+// staff review who gets a name.
+func ProtectLevel(level, parent *registry.TLD) {
+	level.Policy.Escrow = slices.Clone(parent.Policy.Escrow)
+	approval := &level.Policy.Approval
+	for _, need := range []registry.StaffNeed{registry.NeedCreate, registry.NeedRegistrant} {
+		if IsOfficial(level.Name) && !approval.Needs(need) {
+			approval.NeededFor = append(slices.Clone(approval.NeededFor), need)
+		}
+	}
+}
+
 // clearOwnOfZone removes what makes sense only for one zone, and returns the keys that the operator had set.
 func clearOwnOfZone(p *registry.TLDPolicy, zone registry.DomainName) (keys []string) {
 	note := func(key string, isSet bool) {
@@ -37,13 +60,11 @@ func clearOwnOfZone(p *registry.TLDPolicy, zone registry.DomainName) (keys []str
 			keys = append(keys, key)
 		}
 	}
-	note("escrow", len(p.Escrow) > 0)
 	note("records", len(p.Records) > 0)
 	note("premium_names", len(p.PremiumNames) > 0)
 	note("launch_phases", len(p.LaunchPhases) > 0)
 	note("first_serial", p.FirstSerial != 0)
 	note("signing.parent_server", p.Signing.ParentServer != "")
-	p.Escrow = nil
 	p.Records = nil
 	p.PremiumNames = nil
 	p.LaunchPhases = nil

@@ -76,3 +76,20 @@ direct = { enabled = true, create_price = '24.20', renew_price = '24.20' }`)
 		t.Errorf("a level that does not bill gets %q", warnings)
 	}
 }
+
+func TestStaffReviewTheNamesOfAnOfficialLevel(t *testing.T) {
+	parent := document.Default("xx", []registry.ApexServer{{Name: "ns.provider.test"}})
+	for _, c := range []struct {
+		name     registry.DomainName
+		settings tomlfile.Settings
+		want     bool
+	}{{"gov.xx", nil, true}, {"mil.xx", nil, true}, {"co.xx", nil, false}, {"gov.xx", tomlfile.Settings{"approval.needed_for": []any{}}, false}} {
+		level, _, err := document.SecondLevel(parent, c.name, c.settings)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if approval := &level.Policy.Approval; approval.Needs(registry.NeedCreate) != c.want || approval.Needs(registry.NeedRegistrant) != c.want {
+			t.Errorf("%+v: staff review %v", c, approval.NeededFor)
+		}
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"syscall"
 	"time"
 
@@ -72,6 +73,7 @@ func (n *node) startWith(tables string) error {
 	if err != nil {
 		return err
 	}
+	config = regexp.MustCompile(`(?m)^\[backup\]\n(([^\[\n].*)?\n)*`).ReplaceAll(config, nil) // tables may have its own
 	sized := n.sizedConfig()
 	if err := os.WriteFile(sized, fmt.Appendf(nil, "memory_mb = %d\n%s\n%s", n.memoryMB, config, tables),
 		0o600); err != nil { //nolint:gosec // in the directory that was given

@@ -171,9 +171,9 @@ func (p *parent) say(k *registry.ZoneKey) {
 var errNoAnswer = errors.New("no answer")
 
 // askParent answers the keeper's question for the DS set.
-func (w *world) askParent(_ context.Context, _ string, tld *registry.TLD, keys []registry.ZoneKey) (ids []string, err error) {
+func (w *world) askParent(_ context.Context, _ string, tld *registry.TLD, keys []registry.ZoneKey) (ids []string, ttlSeconds uint32, err error) {
 	if w.chance(10) {
-		return nil, errNoAnswer
+		return nil, 0, errNoAnswer
 	}
 	z := w.zone(string(tld.Name))
 	for i := range keys {
@@ -182,7 +182,7 @@ func (w *world) askParent(_ context.Context, _ string, tld *registry.TLD, keys [
 		}
 	}
 	if len(ids) == 0 && len(z.parent.ds) > 0 {
-		return []string{""}, nil // it points to a key that is not known any more
+		return []string{""}, 0, nil // it points to a key that is not known any more
 	}
-	return ids, nil
+	return ids, 0, nil
 }

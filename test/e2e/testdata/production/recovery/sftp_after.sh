@@ -65,7 +65,7 @@ for machine in 2 1; do
 	stop $machine
 	ssh 10.53.0.$machine systemctl enable --now cadastre
 done
-soon status_has 'now no voter that answers has a destination'
+soon status_has 'no voter that answers has a destination'
 for machine in 2 1; do
 	ssh 10.53.0.$machine "sed -i '/^\[backup\]/a destination_removed = true' /etc/cadastre/node.toml; systemctl reload cadastre"
 done

@@ -1,0 +1,85 @@
+package document
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"cadastre/registry"
+	"cadastre/registry/policy"
+)
+
+// The keys whose zero would give names or money away. A document that omits one keeps the value in
+// force. A new TLD must state the prices for registrars, and takes the others from Default.
+var (
+	registrarPrices = []string{"create_price", "renew_price", "transfer_price", "restore_price"}
+	retailPrices    = []string{"direct.create_price", "direct.renew_price", "direct.restore_price"}
+	protections     = []string{"expiry_grace_days", "redemption_days", "pending_delete_days", "contacts_at_transfer", "transfer_codes"}
+)
+
+// fillOmitted gives doc the values of those keys that the file omits. inForce is nil for a new TLD.
+func (f *File) fillOmitted(doc reflect.Value, inForce *registry.TLD) error {
+	base := inForce
+	if inForce == nil {
+		base = Default(f.TLD, []registry.ApexServer{{}})
+	}
+	kept := valuesOf(base)
+	keepsPrices := inForce != nil && doc.FieldByName("Currency").String() == inForce.Policy.Currency
+	free := registry.FormatAmount(0, base.Policy.Currency)
+	var missing []string
+	eachEntry(doc, "", func(e Entry, place reflect.Value) {
+		isRegistrarPrice := slices.Contains(registrarPrices, e.Key)
+		isPrice := isRegistrarPrice || slices.Contains(retailPrices, e.Key)
+		switch {
+		case isGiven(f.tables, e.Key):
+			if isRegistrarPrice && e.Value == "" {
+				missing = append(missing, e.Key)
+			}
+		case slices.Contains(protections, e.Key), isPrice && keepsPrices:
+			place.Set(kept[e.Key])
+		case isRegistrarPrice, isPrice && kept[e.Key].String() != free:
+			missing = append(missing, e.Key)
+		}
+	})
+	if len(missing) == 0 {
+		return nil
+	}
+	reason := "the price is missing; write '0' if it is free"
+	if len(missing) > 1 {
+		reason = fmt.Sprintf("the price is missing, like %s; write '0' for what is free", strings.Join(missing[1:], ", "))
+	}
+	return &KeyError{Key: missing[0], Err: errors.New(reason)}
+}
+
+// valueIn returns the value of a key such as "direct.renew_price", or nil. The decoder of
+// documents takes keys in capitals too.
+func valueIn(tables map[string]any, key string) any {
+	first, rest, isInTable := strings.Cut(key, ".")
+	for _, name := range slices.Sorted(maps.Keys(tables)) {
+		if !strings.EqualFold(name, first) {
+			continue
+		}
+		if !isInTable {
+			return tables[name]
+		}
+		table, _ := tables[name].(map[string]any)
+		return valueIn(table, rest)
+	}
+	return nil
+}
+
+func isGiven(tables map[string]any, key string) bool { return valueIn(tables, key) != nil }
+
+// includeAllRegistrars completes the recipients that omit all_registrars. Most registrars of a
+// country code have no IANA number, so its deposits would lack their names.
+func includeAllRegistrars(tables map[string]any, tld *registry.TLD) {
+	recipients, _ := valueIn(tables, "escrow").([]any)
+	for i, recipient := range recipients[:min(len(recipients), len(tld.Policy.Escrow))] {
+		if keys, _ := recipient.(map[string]any); !isGiven(keys, "all_registrars") {
+			tld.Policy.Escrow[i].AllRegistrars = policy.IsCountryCode(tld.Name)
+		}
+	}
+}
