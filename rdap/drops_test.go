@@ -2,7 +2,6 @@ package rdap_test
 
 import (
 	"compress/gzip"
-	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -70,19 +69,11 @@ func TestDropList(t *testing.T) {
 	if out := with("If-None-Match", tag); out.Code != http.StatusNotModified {
 		t.Errorf("with its tag the list is answered %d", out.Code)
 	}
-	long := csv
-	change(func(tx *store.Tx) { // a list of a few lines is not worth compressing
-		for i := range 30 {
-			name := registry.DomainName(fmt.Sprintf("later%02d.open", i))
-			tx.PutDomain(nil, &registry.Domain{Provenance: registry.Provenance{ROID: registry.ROID(name)}, Name: name, TLD: "open", Phase: registry.PhasePendingDelete, PhaseEndsAt: at(20)})
-			long += string(name) + ",2030-01-20T14:00:00.005Z,false,\n"
-		}
-	})
 	z, err := gzip.NewReader(with("Accept-Encoding", "gzip").Body)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if plain, err := io.ReadAll(z); err != nil || string(plain) != long {
+	if plain, err := io.ReadAll(z); err != nil || string(plain) != csv {
 		t.Errorf("compressed, the list is %q, %v", plain, err)
 	}
 }

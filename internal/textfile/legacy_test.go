@@ -11,7 +11,9 @@ import (
 func TestNamedEncodings(t *testing.T) {
 	for _, tt := range []struct{ name, saved, want string }{
 		{"windows-1250", "Plze\xf2\r\n", "Plzeň\n"},
-		{"CP1250", "\x8akoda", "Škoda"},
+		{"WIN1250", "\x8akoda", "Škoda"},
+		{"latin-1", "K\xf6ln", "Köln"},
+		{"cp1250", "SP\xd3\xa3KA\n\xa3\xf3d\x9f", "SPÓŁKA\nŁódź"},
 		{"ISO_8859-2", "\xa9koda", "Škoda"},
 		{"latin1", "\x80 \xfc", "€ ü"},
 		{"cp850", "K\x94ln", "Köln"},
@@ -21,7 +23,8 @@ func TestNamedEncodings(t *testing.T) {
 		{"UTF-8", "Škoda", "Škoda"},
 		{"windows-1250", "Škoda", "the text is in UTF-8, and would be garbled if it were read as windows-1250: name no encoding for it"},
 		{"latin1", strings.Repeat("plain\n", 20000) + "Köln", "the text is in UTF-8, and would be garbled if it were read as latin1: name no encoding for it"},
-		{"latin1", "Köln\nZürich\nM\xfcnchen\n", "the text is in UTF-8, and would be garbled if it were read as latin1: name no encoding for it"},
+		{"latin1", "M\xfcnchen\nKöln\nZ\xfcrich\n", "line 2 is in UTF-8, and would be garbled if it were read as latin1: save the whole file in one encoding"},
+		{"koi8-r", "Тула\n\xd2\xc6", "line 1 is in UTF-8, and would be garbled if it were read as koi8-r: save the whole file in one encoding"},
 		{"windows-1253", "a\n\xaa", "line 2 is not text in windows-1253: save the file as UTF-8, or give its encoding, as in --encoding windows-1252"},
 		{"ascii", "K\xf6ln", "line 1 is not text in UTF-8 or UTF-16: save the file as UTF-8, or give its encoding, as in --encoding windows-1252"},
 		{"", "a\n\x8akoda", "line 2 is not text in UTF-8 or UTF-16: save the file as UTF-8, or give its encoding, as in --encoding windows-1252"},
