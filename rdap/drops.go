@@ -2,6 +2,7 @@ package rdap
 
 import (
 	"bytes"
+	"compress/gzip"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,6 +15,9 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/klauspost/compress/gzhttp"
+	"golang.org/x/net/http/httpguts"
 
 	"cadastre/query/disclose"
 	"cadastre/registry"
@@ -41,8 +45,8 @@ type dropLists struct {
 
 // dropFile is a drop list as it is sent. It is never changed.
 type dropFile struct {
-	body []byte
-	tag  string
+	plain, zipped []byte
+	tag           string
 	// index is the last entry of the log that the list reflects.
 	index      uint64
 	reuseUntil time.Time
@@ -133,7 +137,7 @@ func newDropFile(tld registry.DomainName, drops []policy.Drop, format string) (*
 			rows[i].AuctionAt = d.AuctionAt.UTC().Format(dropTimeLayout)
 		}
 	}
-	var plain bytes.Buffer
+	var plain, zipped bytes.Buffer
 	if format == ".csv" { // no cell needs quotes or begins like a formula: names are in their ASCII form
 		plain.WriteString("name,free_at,restorable,auction_at\n")
 		for _, row := range rows {
@@ -145,7 +149,12 @@ func newDropFile(tld registry.DomainName, drops []policy.Drop, format string) (*
 	}{tld, rows}); err != nil {
 		return nil, fmt.Errorf("encode the drop list: %w", err)
 	}
-	return &dropFile{body: plain.Bytes(), tag: fmt.Sprintf(`W/"%x-%x"`, plain.Len(), crc32.ChecksumIEEE(plain.Bytes()))}, nil
+	z := gzip.NewWriter(&zipped)
+	_, err := z.Write(plain.Bytes())
+	if err = errors.Join(err, z.Close()); err != nil {
+		return nil, fmt.Errorf("compress the drop list: %w", err)
+	}
+	return &dropFile{plain: plain.Bytes(), zipped: zipped.Bytes(), tag: fmt.Sprintf(`W/"%x-%x"`, plain.Len(), crc32.ChecksumIEEE(plain.Bytes()))}, nil
 }
 
 func (s *Server) sendDropFile(rw http.ResponseWriter, r *http.Request, file *dropFile, format string) {
@@ -158,13 +167,19 @@ func (s *Server) sendDropFile(rw http.ResponseWriter, r *http.Request, file *dro
 	}
 	head.Set("Content-Type", map[string]string{".csv": "text/csv; charset=utf-8; header=present", ".json": "application/json"}[format])
 	head.Set("X-Content-Type-Options", "nosniff")
-	head.Set("Content-Length", strconv.Itoa(len(file.body)))
+	head.Set(gzhttp.HeaderNoCompression, "1") // a long list is too costly to compress for each client
+	body := file.plain
+	if httpguts.HeaderValuesContainsToken(r.Header["Accept-Encoding"], "gzip") {
+		body = file.zipped
+		head.Set("Content-Encoding", "gzip")
+	}
+	head.Set("Content-Length", strconv.Itoa(len(body)))
 	if r.Method == http.MethodHead {
 		return
 	}
 	control := http.NewResponseController(rw)
 	end := time.Now().Add(maxReportTime)
-	for piece := range slices.Chunk(file.body, reportBytes) {
+	for piece := range slices.Chunk(body, reportBytes) {
 		// an error means that the connection has ended
 		_ = control.SetWriteDeadline(time.Now().Add(min(writeTimeout, time.Until(end))))
 		if _, err := rw.Write(piece); err != nil {
