@@ -90,6 +90,7 @@ func (f *File) Rules() (*registry.TLD, error) {
 	free := Default(f.TLD, []registry.ApexServer{{}})
 	p := &free.Policy
 	p.Currency = f.doc.FieldByName("Currency").String()
+	p.AutoRenew = false // as in a new TLD that omits it
 	p.CreatePriceMinor, p.RenewPriceMinor, p.TransferPriceMinor, p.RestorePriceMinor = 0, 0, 0, 0
 	return f.Policy(free, nil)
 }

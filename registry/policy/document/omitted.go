@@ -20,6 +20,9 @@ var (
 	protections     = []string{"expiry_grace_days", "redemption_days", "pending_delete_days", "contacts_at_transfer", "transfer_codes"}
 )
 
+// autoRenewKey keeps its value in force too. A new TLD does not charge registrars for renewals unasked.
+const autoRenewKey = "auto_renew"
+
 // fillOmitted gives doc the values of those keys that the file omits. inForce is nil for a new TLD.
 func (f *File) fillOmitted(doc reflect.Value, inForce *registry.TLD) error {
 	base := inForce
@@ -38,7 +41,7 @@ func (f *File) fillOmitted(doc reflect.Value, inForce *registry.TLD) error {
 			if isRegistrarPrice && e.Value == "" {
 				missing = append(missing, e.Key)
 			}
-		case slices.Contains(protections, e.Key), isPrice && keepsPrices:
+		case slices.Contains(protections, e.Key), isPrice && keepsPrices, e.Key == autoRenewKey && inForce != nil:
 			place.Set(kept[e.Key])
 		case isRegistrarPrice, isPrice && kept[e.Key].String() != free:
 			missing = append(missing, e.Key)

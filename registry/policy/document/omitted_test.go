@@ -41,6 +41,10 @@ func TestOmittedKeys(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	renewing, err := policyOf(t, bare+prices+"auto_renew = true\n", nil, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
 	inDollars := strings.Replace(bare, "EUR", "USD", 1)
 	for name, c := range map[string]struct {
 		text    string
@@ -51,6 +55,7 @@ func TestOmittedKeys(t *testing.T) {
 		"a new TLD": {text: bare + prices, want: "redemption_days=30 pending_delete_days=5 contacts_at_transfer=copy transfer_codes=own transfer_price=0.00"},
 		"a change": {text: bare, inForce: inForce, want: "expiry_grace_days=20 redemption_days=40 pending_delete_days=3 contacts_at_transfer=stay " +
 			"transfer_codes=contacts create_price=1.00 renew_price=2.00 restore_price=4.00 direct.renew_price=9.00"},
+		"a change where names renew": {text: bare, inForce: renewing, want: "auto_renew=true"},
 		"written zeros": {
 			text: bare + "redemption_days = 0\nPending_Delete_Days = 0\nrenew_price = '0'\ndirect.renew_price = '0'\n", inForce: inForce,
 			want: "redemption_days=0 pending_delete_days=0 renew_price=0.00 direct.renew_price=0.00",
