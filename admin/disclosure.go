@@ -24,7 +24,7 @@ func (s *Service) DisclosureGrants(ctx context.Context, _ *clusterpb.DisclosureG
 					ExpiresAtMs: cluster.UnixMilli(g.ExpiresAt), Tlds: names(g.TLDs), Openid: openIDRequester(&g.OpenID),
 				},
 				CreatedAtMs: cluster.UnixMilli(g.CreatedAt), CreatedBy: g.CreatedBy, RevokedAtMs: cluster.UnixMilli(g.RevokedAt), Disclosures: g.Disclosures,
-				Reason: g.Reason, RevokedBy: g.RevokedBy, RevokedFor: g.RevokedFor,
+				Reason: g.Reason, RevokedBy: g.RevokedBy, RevokedFor: g.RevokedFor, IsSuspended: g.IsSuspended,
 			})
 		}
 		return nil

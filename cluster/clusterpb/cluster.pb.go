@@ -9010,9 +9010,11 @@ type DisclosureGrantRecord struct {
 	RevokedAtMs int64                  `protobuf:"varint,4,opt,name=revoked_at_ms,json=revokedAtMs,proto3" json:"revoked_at_ms,omitempty"`
 	Disclosures uint64                 `protobuf:"varint,5,opt,name=disclosures,proto3" json:"disclosures,omitempty"`
 	// Why the operator gave it, and who revoked it and why.
-	Reason        string `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
-	RevokedBy     string `protobuf:"bytes,7,opt,name=revoked_by,json=revokedBy,proto3" json:"revoked_by,omitempty"`
-	RevokedFor    string `protobuf:"bytes,8,opt,name=revoked_for,json=revokedFor,proto3" json:"revoked_for,omitempty"`
+	Reason     string `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
+	RevokedBy  string `protobuf:"bytes,7,opt,name=revoked_by,json=revokedBy,proto3" json:"revoked_by,omitempty"`
+	RevokedFor string `protobuf:"bytes,8,opt,name=revoked_for,json=revokedFor,proto3" json:"revoked_for,omitempty"`
+	// A restore holds it, so it opens nothing.
+	IsSuspended   bool `protobuf:"varint,9,opt,name=is_suspended,json=isSuspended,proto3" json:"is_suspended,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9101,6 +9103,13 @@ func (x *DisclosureGrantRecord) GetRevokedFor() string {
 		return x.RevokedFor
 	}
 	return ""
+}
+
+func (x *DisclosureGrantRecord) GetIsSuspended() bool {
+	if x != nil {
+		return x.IsSuspended
+	}
+	return false
 }
 
 type DisclosuresRequest struct {
@@ -24700,7 +24709,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\ais_gift\x18\x03 \x01(\bR\x06isGift\"\x19\n" +
 	"\x17DisclosureGrantsRequest\"^\n" +
 	"\x18DisclosureGrantsResponse\x12B\n" +
-	"\x06grants\x18\x01 \x03(\v2*.cadastre.cluster.v1.DisclosureGrantRecordR\x06grants\"\xb0\x02\n" +
+	"\x06grants\x18\x01 \x03(\v2*.cadastre.cluster.v1.DisclosureGrantRecordR\x06grants\"\xd3\x02\n" +
 	"\x15DisclosureGrantRecord\x126\n" +
 	"\x05grant\x18\x01 \x01(\v2 .cadastre.fsm.v1.DisclosureGrantR\x05grant\x12\"\n" +
 	"\rcreated_at_ms\x18\x02 \x01(\x03R\vcreatedAtMs\x12\x1d\n" +
@@ -24712,7 +24721,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\n" +
 	"revoked_by\x18\a \x01(\tR\trevokedBy\x12\x1f\n" +
 	"\vrevoked_for\x18\b \x01(\tR\n" +
-	"revokedFor\"G\n" +
+	"revokedFor\x12!\n" +
+	"\fis_suspended\x18\t \x01(\bR\visSuspended\"G\n" +
 	"\x12DisclosuresRequest\x12\x19\n" +
 	"\bgrant_id\x18\x01 \x01(\tR\agrantId\x12\x16\n" +
 	"\x06before\x18\x02 \x01(\x04R\x06before\"U\n" +

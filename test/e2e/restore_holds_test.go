@@ -40,6 +40,9 @@ func testRestoreHolds(t *testing.T, way string) {
 	c.MustCLI("clock", "set", "2027-03-31T12:00:00Z")
 	clerk := append([]string{"registrar", "list"}, operatorOf(t, c, "clerk", t.TempDir(), n.ID)...)
 	issued := time.Now()
+	police := t.TempDir()
+	devtest.Run(t, program(t), "ca", "requester", "police", "--dir", filepath.Join(c.Dir, "ca"), "--out", police)
+	c.MustCLI("disclosure", "grant", "police", "--requester-cert", filepath.Join(police, "police.crt"), "--purpose", "a case", "--days", "300")
 	c.MustCLI("backup", "--out", backup)
 
 	noError(t, c.Running().KillNode(t.Context(), n.ID))
@@ -52,6 +55,9 @@ func testRestoreHolds(t *testing.T, way string) {
 	}
 	if said := devtest.Run(t, program(t), clerk...).Stderr; strings.Contains(said, "refuses earlier logins") != (way == "restore") {
 		t.Errorf("an earlier login is told: %q", said)
+	}
+	if grants := c.MustCLI("disclosure", "list"); strings.Contains(grants, "held since a restore") != (way == "restore") {
+		t.Errorf("the grants are:\n%s", grants)
 	}
 	c.MustCLI("api", "token", "resume")
 	if r := devtest.Run(t, program(t), clerk...); r.Code != 0 {

@@ -147,6 +147,7 @@ type GrantDocument struct {
 	RevokedBy   string   `json:"revoked_by"`
 	RevokedFor  string   `json:"revoked_for"`
 	Disclosures uint64   `json:"disclosures"`
+	IsSuspended bool     `json:"suspended"`
 }
 
 // knownBy says how the requester proves who he is.
@@ -170,7 +171,7 @@ each grant, and why.`,
 			if err != nil {
 				return err
 			}
-			rows := [][]string{{"ID", "REQUESTER", "KNOWN BY", "PURPOSE", "TLDS", "EXPIRES", "REVOKED", "DISCLOSURES"}}
+			rows := [][]string{{"ID", "REQUESTER", "KNOWN BY", "PURPOSE", "TLDS", "EXPIRES", "REVOKED", "DISCLOSURES", "NOTE"}}
 			documents := []GrantDocument{}
 			for _, record := range response.GetGrants() {
 				g := record.GetGrant()
@@ -180,9 +181,15 @@ each grant, and why.`,
 					ExpiresAt: cli.FormatTime(g.GetExpiresAtMs()), RevokedAt: cli.FormatTime(record.GetRevokedAtMs()),
 					Reason: record.GetReason(), RevokedBy: record.GetRevokedBy(), RevokedFor: record.GetRevokedFor(), Disclosures: record.GetDisclosures(),
 					Issuer: g.GetOpenid().GetIssuer(), Subject: g.GetOpenid().GetSubject(), Email: g.GetOpenid().GetEmail(),
+					IsSuspended: record.GetIsSuspended(),
 				}
 				documents = append(documents, d)
-				rows = append(rows, []string{d.ID, d.Requester, d.knownBy(), d.Purpose, cmp.Or(strings.Join(d.TLDs, ","), "all"), d.ExpiresAt, d.RevokedAt, fmt.Sprint(d.Disclosures)})
+				note := ""
+				if d.IsSuspended {
+					note = "held since a restore"
+				}
+				tlds := cmp.Or(strings.Join(d.TLDs, ","), "all")
+				rows = append(rows, []string{d.ID, d.Requester, d.knownBy(), d.Purpose, tlds, d.ExpiresAt, d.RevokedAt, fmt.Sprint(d.Disclosures), note})
 			}
 			return a.PrintList(documents, rows, a.FormatNameTable(rows))
 		},
