@@ -26,6 +26,9 @@ func (s *Service) requireNoOpening(ctx context.Context, command *fsmpb.Command) 
 		if removal != nil && own == nil && removalAddsRights(tx, removal) {
 			return cluster.Refuse(registry.CodeFeatureLevel, "name", removal.GetName(), "this removal would add rights"+advice)
 		}
+		if _, hasEntry := tx.Person("", registry.Others); own == nil && removal.GetName() == registry.Others && !hasEntry {
+			return cluster.Refuse(registry.CodeFeatureLevel, "name", registry.Others, "unlisted staff cannot be left without roles"+advice)
+		}
 		registrar, found := tx.Registrar(registry.RegistrarID(update.GetId()))
 		if found && (own == nil || own.Registrar == registrar.ID) && core.RemovesLastSource(registrar, update) {
 			return cluster.Refuse(registry.CodeFeatureLevel, "source", "", "removing the last network would admit every address"+advice)

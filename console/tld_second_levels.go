@@ -23,13 +23,13 @@ const (
 // offerSecondLevels names the second levels that have the old value of a changed setting, and adds their changes to the plan.
 func (req *request) offerSecondLevels(p *plan, old, next *registry.TLD, zones []*registry.TLD, featureLevel uint32) {
 	describeSecondLevels(p, old, next, zones)
-	reach := document.Reach{Servers: !req.isTicked(keepServersKey), Others: req.isTicked(secondLevelsKey)}
-	withServersOnly := document.LevelsLeftBehind(old, next, zones, document.Reach{Servers: reach.Servers})
+	reach := document.Reach{Vital: !req.isTicked(keepServersKey), Others: req.isTicked(secondLevelsKey)}
+	withVitalOnly := document.LevelsLeftBehind(old, next, zones, document.Reach{Vital: reach.Vital})
 	var names []string
 	for _, level := range document.LevelsLeftBehind(old, next, zones, reach) {
-		at := slices.IndexFunc(withServersOnly, func(l document.LeftBehind) bool { return l.Present == level.Present })
+		at := slices.IndexFunc(withVitalOnly, func(l document.LeftBehind) bool { return l.Present == level.Present })
 		if level.Misfit != nil && at >= 0 {
-			level = withServersOnly[at]
+			level = withVitalOnly[at]
 		}
 		if level.Next == nil {
 			continue
@@ -48,7 +48,7 @@ func (req *request) offerSecondLevels(p *plan, old, next *registry.TLD, zones []
 	switch {
 	case reach.Others:
 		p.Lines = []string{req.reasoned("tld", "apply", "-f", string(old.Name)+".toml", "--second-levels")}
-	case !reach.Servers:
+	case !reach.Vital:
 		p.Lines = []string{req.reasoned("tld", "apply", "-f", string(old.Name)+".toml", "--without-second-levels")}
 	}
 }
@@ -56,11 +56,13 @@ func (req *request) offerSecondLevels(p *plan, old, next *registry.TLD, zones []
 // describeSecondLevels adds the notes and rows about second levels, which are the same whatever is ticked.
 func describeSecondLevels(p *plan, old, next *registry.TLD, zones []*registry.TLD) {
 	var moving, behind []string
-	for _, level := range document.LevelsLeftBehind(old, next, zones, document.Reach{Servers: true}) {
+	vital := ""
+	for _, level := range document.LevelsLeftBehind(old, next, zones, document.Reach{Vital: true}) {
 		if level.Misfit != nil {
 			p.Warnings = append(p.Warnings, "Warning: "+level.HasOld(level.Taken)+", and needs a change of its own: "+level.Misfit.Error()+".")
 		} else if level.Next != nil {
 			moving = append(moving, string(level.Present.Name))
+			vital = level.VitalText()
 		}
 	}
 	for _, level := range document.LevelsLeftBehind(old, next, zones, document.Reach{Others: true}) {
@@ -75,9 +77,9 @@ func describeSecondLevels(p *plan, old, next *registry.TLD, zones []*registry.TL
 	}
 	p.StartsUnticked = true
 	if len(moving) > 0 {
-		p.Notes = append(p.Notes, "The new name servers also hold for "+strings.Join(moving, ", ")+".")
+		p.Notes = append(p.Notes, "The new "+vital+" also hold for "+strings.Join(moving, ", ")+".")
 		p.Rows = append(p.Rows, difference{
-			Key: keepServersKey, Subject: "Leave the second levels at the old name servers", After: "No change of their name servers, if ticked",
+			Key: keepServersKey, Subject: "Leave the second levels at the old " + vital, After: "No change of their " + vital + ", if ticked",
 		})
 	}
 	if len(behind) > 0 {

@@ -11,7 +11,7 @@ type RDDSPolicy struct {
 	TermsURI             string   `toml:"terms_uri" label:"Terms of use address" doc:"This web page has the terms of use. If it is empty, answers link to the help of the RDAP server."`
 	ComplaintURI         string   `toml:"complaint_uri" label:"Address for complaints" doc:"WHOIS, RDAP and the lookup page name this web page or mailto address for complaints about wrong data."`
 	ICANNNotices         string   `toml:"icann_notices" range:"show, omit" label:"ICANN's notices" doc:"With omit, WHOIS, RDAP and the lookup page leave out ICANN's complaint form, its list of statuses and its RDAP profile. If it is empty, a TLD keeps what it has; a new one gets omit if it ends in a country code of any script, and otherwise shows them."`
-	ClosedSearches       bool     `toml:"closed_searches" label:"Restrict RDAP searches" doc:"If true, only registrars and authorised RDAP users may search for names. If one TLD sets this, searches are restricted for all TLDs."`
+	ClosedSearches       bool     `toml:"closed_searches" omitted:"unchanged; false for a new TLD" label:"Restrict RDAP searches" doc:"If true, only registrars and authorised RDAP users may search for names. If one TLD sets this, searches are restricted for all TLDs."`
 	PublishOrganisations bool     `toml:"publish_organisations" label:"Publish organisations" doc:"If true, everybody can see the name, address and telephone number of a contact whose kind is organisation, even if the contact objects."`
 }
 

@@ -23,7 +23,7 @@ type TLDPolicy struct {
 
 	MinPeriodYears uint32 `toml:"min_period_years" required:"yes" range:"1 to 10" label:"Shortest period" doc:"A registration or renewal must be for at least this many years."`
 	MaxPeriodYears uint32 `toml:"max_period_years" required:"yes" range:"1 to 10" label:"Longest period" doc:"A registration or renewal may be for at most this many years."`
-	AutoRenew      bool   `toml:"auto_renew" label:"Renew automatically" doc:"If true, a domain that expires is renewed and its registrar is charged. If false, it is deleted after expiry_grace_days."`
+	AutoRenew      bool   `toml:"auto_renew" omitted:"unchanged; true for a new TLD" label:"Renew automatically" doc:"If true, a domain that expires is renewed and its registrar is charged. If false, it is deleted after expiry_grace_days."`
 
 	AddGraceDays        uint32 `toml:"add_grace_days" max:"365" label:"Add grace period" doc:"For this many days after a registration, the registrar can delete the domain and get a refund."`
 	RenewGraceDays      uint32 `toml:"renew_grace_days" max:"365" label:"Renew grace period" doc:"For this many days after a renewal, the registrar gets a refund of the renewal if it deletes the domain."`

@@ -299,7 +299,7 @@ func (r *run) applyPolicy(c *Change) error {
 		r.startModel(r.addZone(next.Name))
 		return nil
 	}
-	for _, level := range document.LevelsLeftBehind(old, next, zones, document.Reach{Servers: true}) {
+	for _, level := range document.LevelsLeftBehind(old, next, zones, document.Reach{Vital: true}) {
 		if level.Misfit != nil {
 			return level.Misfit
 		}

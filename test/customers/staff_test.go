@@ -15,6 +15,7 @@ func (s *story) policy(isBilled bool) string {
 	price := func(cents amount) string { return s.currency.format(s.currency.worth(cents)) }
 	return fmt.Sprintf(`name = "example"
 roid_suffix = "EXAMPLE"
+auto_renew = false
 currency = %[1]q
 create_price = %[2]q
 renew_price = %[2]q

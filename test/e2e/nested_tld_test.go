@@ -20,6 +20,7 @@ import (
 // nestedPolicy is the document of a signed TLD.
 const nestedPolicy = `name = "{tld}"
 roid_suffix = "NESTED"
+auto_renew = false
 currency = "EUR"
 create_price = "0"
 renew_price = "0"

@@ -129,6 +129,7 @@ func observedFaults() []observedFault {
 // observedPolicy has short times from the start, since a zone remembers longer ones until they have passed.
 const observedPolicy = `name = 'example'
 roid_suffix = 'EXAMPLE'
+auto_renew = false
 currency = 'EUR'
 create_price = '0'
 renew_price = '0'

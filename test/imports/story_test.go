@@ -120,6 +120,7 @@ func newStory(t *testing.T, program string, seed uint64) *story {
 func (s *story) writePolicy(level string) string {
 	return s.write(level+".toml", fmt.Sprintf(`name = %q
 roid_suffix = %q
+auto_renew = false
 currency = "EUR"
 create_price = "0"
 renew_price = "0"

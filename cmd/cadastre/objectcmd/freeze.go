@@ -61,13 +61,16 @@ frozen before the TLD stays frozen.`,
 					}
 					levels = levelsCoveredBy(a, freeze, list.GetTlds())
 				}
-				result, err := client.Commit(ctx, command)
-				if err != nil {
-					return err
+				result, refusal := client.Commit(ctx, command)
+				if isInEffect := freeze.GetOn() && errors.Is(refusal, registry.CodeStatusProhibits); refusal != nil && !isInEffect {
+					return refusal
 				}
-				levels, err = freezeLevels(ctx, client, levels, freeze.GetOn(), reason)
+				levels, err := freezeLevels(ctx, client, levels, freeze.GetOn(), reason)
 				if err != nil {
 					return fmt.Errorf("%s%s But %w", what, text, err)
+				}
+				if refusal != nil && len(levels) == 0 {
+					return refusal
 				}
 				lines := what + text
 				for _, level := range levels {

@@ -66,6 +66,9 @@ Without --class, new labels become reserved, and labels that are on the list kee
 						return err
 					}
 				}
+				if err := how.printOtherLevels(ctx, a, client); err != nil {
+					return err
+				}
 				return how.load(cmd.Context(), a, client, lists)
 			})
 		},
@@ -123,6 +126,21 @@ func (how *reservedLoading) readFile(a *cli.App) ([]reservedLabels, error) {
 	}
 	labels, err := readLabelFile(a, how.file, registry.DomainName(how.tlds[0]))
 	return []reservedLabels{{class: class, labels: labels}}, err
+}
+
+// printOtherLevels names the second levels of the TLDs that do not get the labels.
+func (how *reservedLoading) printOtherLevels(ctx context.Context, a *cli.App, client *cli.Client) error {
+	list, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
+	if err != nil {
+		return cli.UserError(err)
+	}
+	for _, zone := range list.GetTlds() {
+		parent := registry.DomainName(zone.GetName()).Parent()
+		if slices.Contains(how.tlds, string(parent)) && !slices.Contains(how.tlds, zone.GetName()) {
+			a.Printf("%s does not get these labels. To reserve them there too, repeat the command with --tld %[1]s.\n", zone.GetName())
+		}
+	}
+	return nil
 }
 
 func (how *reservedLoading) load(ctx context.Context, a *cli.App, client *cli.Client, lists []reservedLabels) error {

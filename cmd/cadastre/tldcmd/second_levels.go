@@ -63,7 +63,7 @@ func (how *tldApplication) readSecondLevels(
 			zones = append(zones, current.tld)
 		}
 	}
-	reach := document.Reach{Servers: !how.withoutSecondLevels, Others: how.withSecondLevels}
+	reach := document.Reach{Vital: !how.withoutSecondLevels, Others: how.withSecondLevels}
 	for _, level := range document.LevelsLeftBehind(old, next, zones, reach) {
 		levels = append(levels, secondLevel{LeftBehind: level, current: policies[level.Present.Name]})
 	}

@@ -103,15 +103,22 @@ func AddSecondLevel(ctx context.Context, a *cli.App, client *cli.Client, tld *re
 	if err != nil {
 		return nil, cli.UserError(err)
 	}
-	reserved, err := readReservedClasses(reading, client, string(tld.Name.Parent()))
-	if err != nil {
-		return nil, err
-	}
 	var houses []string
 	for _, r := range list.GetRegistrars() {
 		if r.GetHouse() && slices.Contains(r.GetTlds(), string(tld.Name.Parent())) {
 			houses = append(houses, r.GetId())
 		}
+	}
+	return createLevel(ctx, a, client, tld, houses, reason)
+}
+
+// createLevel is AddSecondLevel with the registrars that are to get the zone.
+func createLevel(ctx context.Context, a *cli.App, client *cli.Client, tld *registry.TLD, houses []string, reason string) (*fsmpb.Result, error) {
+	reading, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
+	defer cancel()
+	reserved, err := readReservedClasses(reading, client, string(tld.Name.Parent()))
+	if err != nil {
+		return nil, err
 	}
 	remedy := func(registrar string) string {
 		return fmt.Sprintf("cadastre registrar set %s --add-tld %s", shellword.Quote(registrar), tld.Name)

@@ -24,10 +24,12 @@ import (
 type tldApplication struct {
 	file, reason          string
 	yes, dryRun, isStrict bool
-	// withSecondLevels takes all changes to the second levels, and withoutSecondLevels not even the name servers.
+	// withSecondLevels takes all changes to the second levels, and withoutSecondLevels not even the vital ones.
 	withSecondLevels, withoutSecondLevels bool
 	// parent is set for a new second level that starts as a copy of it.
 	parent CurrentPolicy
+	// isNewLevel is set for any new second level.
+	isNewLevel bool
 }
 
 func newTLDApplyCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -40,12 +42,14 @@ With "-f -" it reads standard input, which needs --yes. It lists prices that hav
 price_changes already override them. It warns about settings that are allowed but risky; with
 --strict it refuses them. It also warns of a name server under a customer's name on another level.
 If the rules on labels or registrants change, it counts the registered names that do not meet them.
-Those names stay, and can be renewed. A second level that has the TLD's name servers follows their
-change. Other settings of which it has the old value change only with --second-levels.
+Those names stay, and can be renewed. A second level that has the TLD's name servers, or its
+recipients of deposits, follows their change. Other settings of which it has the old value change
+only with --second-levels. A new second level gets its parent's loaded reserved names.
 
-The file replaces the whole policy: a key that it leaves out gets its default. Only the prices, the
-periods of deletion, sacrificial_domain, contacts_at_transfer, transfer_codes and [approval] keep
-their current values. The file of a new TLD must state its four prices.`,
+The file replaces the whole policy: a key that it leaves out gets its default. Only the prices,
+auto_renew, the periods of deletion, sacrificial_domain, contacts_at_transfer, transfer_codes,
+rdds.closed_searches, direct.enabled and [approval] keep their current values. The file of a new TLD
+must state its four prices.`,
 		Example: "  cadastre tld apply -f example.toml\n  cadastre tld apply -f example.toml --dry-run",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -70,7 +74,7 @@ their current values. The file of a new TLD must state its four prices.`,
 
 func (how *tldApplication) addSecondLevelsFlag(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&how.withSecondLevels, "second-levels", false, "also change the second levels that have the old value of a changed setting")
-	cmd.Flags().BoolVar(&how.withoutSecondLevels, "without-second-levels", false, "do not change the name servers of the second levels either")
+	cmd.Flags().BoolVar(&how.withoutSecondLevels, "without-second-levels", false, "do not change the name servers and deposits of the second levels either")
 	cmd.MarkFlagsMutuallyExclusive("second-levels", "without-second-levels")
 }
 
@@ -96,6 +100,9 @@ func (how *tldApplication) apply(
 ) (*fsmpb.Result, error) {
 	if how.parent.tld != nil {
 		return AddSecondLevel(ctx, a, client, tld, how.reason)
+	}
+	if how.isNewLevel {
+		return createLevel(ctx, a, client, tld, nil, how.reason)
 	}
 	applying, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
 	defer cancel()
@@ -133,7 +140,9 @@ func reviewAndApplyPolicy(
 	if err != nil {
 		return cli.UserError(err)
 	}
-	tld, err := next(current.tld, parentAmong(zones, name))
+	parent := parentAmong(zones, name)
+	how.isNewLevel = current.tld == nil && parent != nil
+	tld, err := next(current.tld, parent)
 	if err != nil {
 		return err
 	}

@@ -79,8 +79,8 @@ func (f *File) Policy(inForce, parent *registry.TLD) (*registry.TLD, error) {
 	}
 	recordEmpty(f.tables, &tld.Policy)
 	includeAllRegistrars(f.tables, tld)
-	if parent != nil && !isGiven(f.tables, "escrow") {
-		tld.Policy.Escrow = slices.Clone(parent.Policy.Escrow)
+	if parent != nil && inForce == nil {
+		f.protectNewLevel(tld, parent)
 	}
 	return tld, nil
 }
@@ -90,7 +90,7 @@ func (f *File) Rules() (*registry.TLD, error) {
 	free := Default(f.TLD, []registry.ApexServer{{}})
 	p := &free.Policy
 	p.Currency = f.doc.FieldByName("Currency").String()
-	p.AutoRenew = false // as in a new TLD that omits it
+	p.AutoRenew = false // which fits any expiry_grace_days
 	p.CreatePriceMinor, p.RenewPriceMinor, p.TransferPriceMinor, p.RestorePriceMinor = 0, 0, 0, 0
 	return f.Policy(free, nil)
 }

@@ -12,10 +12,13 @@ import (
 	"cadastre/registry"
 )
 
+const escrowKey = "escrow"
+
 // Reach says which changes of a TLD its second levels take over, if they have the old value.
 type Reach struct {
-	// Servers stands for the name servers, without which a level would leave the DNS.
-	Servers bool
+	// Vital stands for the name servers and the recipients of deposits, without which a level would
+	// leave the DNS, or its names be in no deposit.
+	Vital bool
 	// Others stands for the prices and all other settings.
 	Others bool
 }
@@ -40,6 +43,18 @@ func (l LeftBehind) String() string { return l.HasOld(l.Keys) }
 // HasOld says that the level has the old values of some of its Keys.
 func (l LeftBehind) HasOld(keys []string) string {
 	return fmt.Sprintf("%s has the old value of %s", l.Present.Name, strings.Join(keys, ", "))
+}
+
+// VitalText names what the level takes over from a change that reaches only the vital settings.
+func (l LeftBehind) VitalText() string {
+	switch {
+	case !slices.Contains(l.Taken, escrowKey):
+		return "name servers"
+	case len(l.Taken) == 1:
+		return "recipients of deposits"
+	default:
+		return "name servers and recipients of deposits"
+	}
 }
 
 // OwnText says which values of its own the level keeps, or is empty.
@@ -99,7 +114,8 @@ func follow(old, next, zone *registry.TLD, reach Reach) LeftBehind {
 		case e.Value == was:
 			level.Keys = append(level.Keys, e.Key)
 			isOfServers := movesServers && (e.Key == "apex_servers" || e.Key == "soa.mname")
-			if (isOfServers && reach.Servers) || (!isOfServers && reach.Others) {
+			isVital := isOfServers || e.Key == escrowKey
+			if (isVital && reach.Vital) || (!isVital && reach.Others) {
 				level.Taken = append(level.Taken, e.Key)
 				place.Set(newValues[e.Key])
 			} else {

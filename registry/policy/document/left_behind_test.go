@@ -32,7 +32,7 @@ func TestAChangeLeavesBehindTheLevelsWithTheOldValue(t *testing.T) {
 	change := func(values map[string]string, apex []registry.ApexServer) []document.LeftBehind {
 		next := must(document.WithEntries(old, values))
 		next.Policy.ApexServers = apex
-		return document.LevelsLeftBehind(old, next, zones, document.Reach{Servers: true, Others: true})
+		return document.LevelsLeftBehind(old, next, zones, document.Reach{Vital: true, Others: true})
 	}
 
 	own := map[string]string{"signing.parent_server": "192.0.2.53:53", "first_serial": "7", "sacrificial_domain": "gone.xx"}
@@ -78,9 +78,9 @@ func TestALevelFollowsTheNameServersAlone(t *testing.T) {
 		withServers("co.xx", "a.old.test", "b.old.test"), withServers("org.xx", "b.old.test", "a.old.test"), withServers("gov.xx", "a.old.test", "ns.state.test"),
 	}
 	for reach, want := range map[document.Reach]string{
-		{Servers: true}: "co.xx [soa.mname apex_servers] 1000 a.new.test; org.xx [apex_servers] 1000 a.new.test; ",
-		{Others: true}:  "co.xx [renew_price] 1200 a.old.test; org.xx [renew_price] 1200 b.old.test; gov.xx [renew_price soa.mname] 1200 a.old.test; ",
-		{}:              "",
+		{Vital: true}:  "co.xx [soa.mname apex_servers] 1000 a.new.test; org.xx [apex_servers] 1000 a.new.test; ",
+		{Others: true}: "co.xx [renew_price] 1200 a.old.test; org.xx [renew_price] 1200 b.old.test; gov.xx [renew_price soa.mname] 1200 a.old.test; ",
+		{}:             "",
 	} {
 		got := ""
 		for _, level := range document.LevelsLeftBehind(old, next, zones, reach) {

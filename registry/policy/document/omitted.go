@@ -12,16 +12,16 @@ import (
 	"cadastre/registry/policy"
 )
 
-// The keys whose zero would give names or money away. A document that omits one keeps the value in
+// The keys whose zero would give names, money or data away. A document that omits one keeps the value in
 // force. A new TLD must state the prices for registrars, and takes the others from Default.
 var (
 	registrarPrices = []string{"create_price", "renew_price", "transfer_price", "restore_price"}
 	retailPrices    = []string{"direct.create_price", "direct.renew_price", "direct.restore_price"}
-	protections     = []string{"expiry_grace_days", "redemption_days", "pending_delete_days", "contacts_at_transfer", "transfer_codes"}
+	protections     = []string{
+		"auto_renew", "expiry_grace_days", "redemption_days", "pending_delete_days", "contacts_at_transfer", "transfer_codes",
+		"rdds.closed_searches", "direct.enabled",
+	}
 )
-
-// autoRenewKey keeps its value in force too. A new TLD does not charge registrars for renewals unasked.
-const autoRenewKey = "auto_renew"
 
 // fillOmitted gives doc the values of those keys that the file omits. inForce is nil for a new TLD.
 func (f *File) fillOmitted(doc reflect.Value, inForce *registry.TLD) error {
@@ -41,7 +41,7 @@ func (f *File) fillOmitted(doc reflect.Value, inForce *registry.TLD) error {
 			if isRegistrarPrice && e.Value == "" {
 				missing = append(missing, e.Key)
 			}
-		case slices.Contains(protections, e.Key), isPrice && keepsPrices, e.Key == autoRenewKey && inForce != nil:
+		case slices.Contains(protections, e.Key), isPrice && keepsPrices:
 			place.Set(kept[e.Key])
 		case isRegistrarPrice, isPrice && kept[e.Key].String() != free:
 			missing = append(missing, e.Key)
@@ -55,6 +55,18 @@ func (f *File) fillOmitted(doc reflect.Value, inForce *registry.TLD) error {
 		reason = fmt.Sprintf("the price is missing, like %s; write '0' for what is free", strings.Join(missing[1:], ", "))
 	}
 	return &KeyError{Key: missing[0], Err: errors.New(reason)}
+}
+
+// protectNewLevel does what ProtectLevel does, for the keys that the file omits.
+func (f *File) protectNewLevel(level, parent *registry.TLD) {
+	protected := *level
+	ProtectLevel(&protected, parent)
+	if !isGiven(f.tables, escrowKey) {
+		level.Policy.Escrow = protected.Policy.Escrow
+	}
+	if !isGiven(f.tables, "approval.needed_for") {
+		level.Policy.Approval.NeededFor = protected.Policy.Approval.NeededFor
+	}
 }
 
 // valueIn returns the value of a key such as "direct.renew_price", or nil. The decoder of
@@ -79,7 +91,7 @@ func isGiven(tables map[string]any, key string) bool { return valueIn(tables, ke
 // includeAllRegistrars completes the recipients that omit all_registrars. Most registrars of a
 // country code have no IANA number, so its deposits would lack their names.
 func includeAllRegistrars(tables map[string]any, tld *registry.TLD) {
-	recipients, _ := valueIn(tables, "escrow").([]any)
+	recipients, _ := valueIn(tables, escrowKey).([]any)
 	for i, recipient := range recipients[:min(len(recipients), len(tld.Policy.Escrow))] {
 		if keys, _ := recipient.(map[string]any); !isGiven(keys, "all_registrars") {
 			tld.Policy.Escrow[i].AllRegistrars = policy.IsCountryCode(tld.Name)

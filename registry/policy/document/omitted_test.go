@@ -1,6 +1,7 @@
 package document
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -35,7 +36,7 @@ func policyOf(t *testing.T, text string, inForce, parent *registry.TLD) (*regist
 }
 
 func TestOmittedKeys(t *testing.T) {
-	const own = "expiry_grace_days = 20\nredemption_days = 40\npending_delete_days = 3\ncontacts_at_transfer = 'stay'\n" +
+	const own = "auto_renew = false\nrdds.closed_searches = true\nexpiry_grace_days = 20\nredemption_days = 40\npending_delete_days = 3\ncontacts_at_transfer = 'stay'\n" +
 		"transfer_codes = 'contacts'\ndirect.renew_price = '9'\n"
 	inForce, err := policyOf(t, bare+prices+own, nil, nil)
 	if err != nil {
@@ -52,8 +53,8 @@ func TestOmittedKeys(t *testing.T) {
 		// want has settings of the result, or else refusal a part of the error.
 		want, refusal string
 	}{
-		"a new TLD": {text: bare + prices, want: "redemption_days=30 pending_delete_days=5 contacts_at_transfer=copy transfer_codes=own transfer_price=0.00"},
-		"a change": {text: bare, inForce: inForce, want: "expiry_grace_days=20 redemption_days=40 pending_delete_days=3 contacts_at_transfer=stay " +
+		"a new TLD": {text: bare + prices, want: "auto_renew=true redemption_days=30 pending_delete_days=5 contacts_at_transfer=copy transfer_codes=own transfer_price=0.00"},
+		"a change": {text: bare, inForce: inForce, want: "auto_renew=false rdds.closed_searches=true expiry_grace_days=20 redemption_days=40 pending_delete_days=3 contacts_at_transfer=stay " +
 			"transfer_codes=contacts create_price=1.00 renew_price=2.00 restore_price=4.00 direct.renew_price=9.00"},
 		"a change where names renew": {text: bare, inForce: renewing, want: "auto_renew=true"},
 		"written zeros": {
@@ -130,10 +131,55 @@ func TestASecondLevelHasTheDepositsOfItsParent(t *testing.T) {
 			t.Errorf("a document with %q: %+v, %v", stated, level, err)
 		}
 	}
+	without, err := policyOf(t, text+"escrow = []", nil, parent)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if level, err := policyOf(t, text, without, parent); err != nil || len(level.Policy.Escrow) > 0 {
+		t.Errorf("a level that has none, as it is shown: %+v, %v", level, err)
+	}
 	if level, leftOut, err := SecondLevel(parent, "co.nl", nil); err != nil || len(leftOut) > 0 || level.Policy.Escrow[0] != parent.Policy.Escrow[0] {
 		t.Errorf("a copy without %q: %+v, %v", leftOut, level, err)
 	}
 	if level, _, err := SecondLevel(parent, "co.nl", tomlfile.Settings{"escrow": []any{}}); err != nil || len(level.Policy.Escrow) > 0 {
 		t.Errorf("a copy that is to have none: %+v, %v", level, err)
+	}
+}
+
+func TestAnOfficialLevelFromAFileHasReview(t *testing.T) {
+	parent, err := policyOf(t, bare+prices, nil, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := strings.Replace(bare, "'nl'", "'mil.nl'", 1) + prices
+	for stated, want := range map[string]bool{"": true, "approval.needed_for = []": false} {
+		if level, err := policyOf(t, text+stated, nil, parent); err != nil || level.Policy.Approval.Needs(registry.NeedCreate) != want {
+			t.Errorf("a document with %q: %+v, %v", stated, level, err)
+		}
+	}
+}
+
+func TestALevelFollowsTheFirstRecipientOfItsParent(t *testing.T) {
+	old, err := policyOf(t, bare+prices, nil, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	next, err := policyOf(t, bare+prices+recipient, old, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	zone, _, err := SecondLevel(old, "co.nl", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	levels := LevelsLeftBehind(old, next, []*registry.TLD{zone}, Reach{Vital: true})
+	if len(levels) != 1 || levels[0].Next == nil || !slices.Equal(levels[0].Next.Policy.Escrow, next.Policy.Escrow) {
+		t.Fatalf("the levels are %+v", levels)
+	}
+	if text := levels[0].VitalText(); text != "recipients of deposits" {
+		t.Errorf("it takes over its %s", text)
+	}
+	if levels = LevelsLeftBehind(old, next, []*registry.TLD{zone}, Reach{}); len(levels) != 1 || levels[0].Next != nil {
+		t.Errorf("with the opt-out, the levels are %+v", levels)
 	}
 }
