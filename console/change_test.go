@@ -21,7 +21,7 @@ func TestChangeIsShownFirstAndDoneOnce(t *testing.T) {
 	preview.submit("Give once", "reason", "new").has("The roles of once hold from now on.")
 	s.run(t, "person", "remove", "once")
 	preview.submit("Give once", "reason", "new").has("Nothing was done twice")
-	keeper.get("/people.json").has(`{"name":"auditor","registrar":"","roles":"viewer"`).lacks("once")
+	keeper.get("/people.json").has(`{"name":"auditor","registrar":"","roles":"viewer"`, `{"name":"once","registrar":"","roles":""`)
 }
 
 func TestSecondEditorIsTold(t *testing.T) {
