@@ -27,3 +27,14 @@ const (
 	// the recipients of its parent.
 	LevelParentsRecipients uint32 = 12
 )
+
+// The rules of the books.
+const (
+	// LevelEverySaleInvoiced begins the first closing with the ledger's first month. It skips months
+	// with sales only if staff say that those were invoiced elsewhere.
+	LevelEverySaleInvoiced uint32 = 12
+	// LevelGiftsApart marks the charges to the house registrar for which no customer is invoiced.
+	LevelGiftsApart uint32 = 12
+	// LevelSellerRules has a Greek seller, and a Dutch one without a bank account, declare EN 16931 alone.
+	LevelSellerRules uint32 = 12
+)

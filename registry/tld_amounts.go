@@ -22,6 +22,9 @@ func (p *TLDPolicy) Amounts() iter.Seq2[string, int64] {
 		for _, c := range p.PriceChanges {
 			each("price_changes", c.CreatePriceMinor, c.RenewPriceMinor, c.TransferPriceMinor, c.RestorePriceMinor)
 		}
+		for _, c := range p.DirectPriceChanges {
+			each("direct_price_changes", c.CreatePriceMinor, c.RenewPriceMinor, c.RestorePriceMinor)
+		}
 		for _, promotion := range p.Promotions {
 			each("promotions", promotion.PriceMinor)
 		}

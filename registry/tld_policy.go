@@ -90,12 +90,14 @@ type TLDPolicy struct {
 	DropFees      []DropFee `toml:"drop_fees" label:"Drop fees" doc:"Each entry is a step of the falling fee for registering a name that has just become free. List the earliest first."`
 
 	PremiumNames []PremiumName `toml:"premium_names" label:"Premium names in the policy" doc:"Each entry gives one label its own prices. Load long lists with \"cadastre premium\" instead."`
-	PriceChanges []PriceChange `toml:"price_changes" label:"Price changes" doc:"Each entry replaces all prices from a given time on. List the earliest first."`
-	Promotions   []Promotion   `toml:"promotions" label:"Promotions" doc:"Each entry lowers some prices for a period, without a token. If several apply, the lowest price holds."`
-	Approval     StaffApproval `toml:"approval" doc:"With manual review, the listed commands of registrars wait until a staff user approves them. If the whole table is omitted, the current settings are kept."`
-	RDDS         RDDSPolicy    `toml:"rdds" doc:"These settings control what RDAP and WHOIS show."`
-	Signing      SigningPolicy `toml:"signing" doc:"These settings control DNSSEC for the TLD's zone. If the table is omitted, DNSSEC is off."`
-	Automation   Automation    `toml:"automation" doc:"These settings have the registry ask the name servers of domains. They need a node with a prober. If the table is omitted, all are off."`
+	PriceChanges []PriceChange `toml:"price_changes" label:"Price changes" doc:"Each entry replaces all prices of registrars from a given time on. List the earliest first."`
+
+	DirectPriceChanges []DirectPriceChange `toml:"direct_price_changes" label:"Retail price changes" doc:"Each entry replaces the prices of direct customers from a given time on. List the earliest first."`
+	Promotions         []Promotion         `toml:"promotions" label:"Promotions" doc:"Each entry lowers some prices for a period, without a token. If several apply, the lowest price holds."`
+	Approval           StaffApproval       `toml:"approval" doc:"With manual review, the listed commands of registrars wait until a staff user approves them. If the whole table is omitted, the current settings are kept."`
+	RDDS               RDDSPolicy          `toml:"rdds" doc:"These settings control what RDAP and WHOIS show."`
+	Signing            SigningPolicy       `toml:"signing" doc:"These settings control DNSSEC for the TLD's zone. If the table is omitted, DNSSEC is off."`
+	Automation         Automation          `toml:"automation" doc:"These settings have the registry ask the name servers of domains. They need a node with a prober. If the table is omitted, all are off."`
 
 	KeepApplicationDays   uint32 `toml:"keep_application_days" zero:"90" range:"1 to 3660" label:"Keep launch applications for" doc:"A launch application is kept for this many days after it was decided."`
 	KeepTokenDays         uint32 `toml:"keep_token_days" zero:"90" range:"1 to 3660" label:"Keep allocation tokens for" doc:"An allocation token is kept for this many days after it was used up, expired or was revoked."`

@@ -99,16 +99,38 @@ func (b *Books) AwaitsResume() bool {
 // proposal, since staff may choose, unless months close by themselves or a restore has lost the
 // invoices of a month.
 func (tx *ReadTx) NextMonth(b *Books) registry.Month {
-	month := tx.Calendar().MonthOf(tx.Now()).Add(-1)
-	switch {
-	case b.Closed != 0:
+	if b.Closed != 0 {
 		return b.Closed.Add(1)
-	case b.CloseOnDay != 0:
+	}
+	month := tx.FirstLedgerMonth()
+	switch {
+	case b.CloseOnDay != 0 && !tx.SkipsSales(b, b.AutoFrom):
 		month = b.AutoFrom
-	default:
-		month = max(month, tx.FirstLedgerMonth())
+	case tx.FeatureLevel() < registry.LevelEverySaleInvoiced:
+		month = max(month, tx.Calendar().MonthOf(tx.Now()).Add(-1))
 	}
 	return min(month, cmp.Or(b.FirstRecovered, month))
+}
+
+// SkipsSales reports whether the month would be the first that is closed, and something was sold
+// before it. Below registry.LevelEverySaleInvoiced, it never does.
+func (tx *ReadTx) SkipsSales(b *Books, month registry.Month) (skips bool) {
+	if b.Closed != 0 || b.Closing != nil || tx.FeatureLevel() < registry.LevelEverySaleInvoiced {
+		return false
+	}
+	begin := tx.Calendar().Begin(month)
+	tx.LedgerAfter(0, func(row *LedgerRow) bool {
+		isEarlier := row.At.Before(begin)
+		skips = isEarlier && row.To == AccountRevenue
+		return isEarlier && !skips
+	})
+	return skips
+}
+
+// AwaitsFirstMonth reports whether the first automatic closing is due, but waits until staff have
+// decided about the sales before its month.
+func (tx *ReadTx) AwaitsFirstMonth(b *Books) bool {
+	return b.CloseOnDay != 0 && !tx.Calendar().Day(tx.Now()).Before(b.ClosesOn(b.AutoFrom)) && tx.SkipsSales(b, b.AutoFrom)
 }
 
 // FirstLedgerMonth returns the month in which the ledger begins; the present one if it is empty.
@@ -137,6 +159,9 @@ func (b *Books) ClosesOn(month registry.Month) time.Time {
 // MonthToClose returns the month that is due to close by itself, 0 if there is none.
 func (tx *ReadTx) MonthToClose(b *Books) registry.Month {
 	if b.CloseOnDay == 0 || b.Closing != nil || b.AwaitsResume() || tx.Calendar().Day(tx.Now()).Before(b.ClosesOn(tx.NextMonth(b))) {
+		return 0
+	}
+	if tx.SkipsSales(b, b.AutoFrom) {
 		return 0
 	}
 	return tx.NextMonth(b)

@@ -110,6 +110,8 @@ type Product struct {
 	// change of tax before the sale, or the first day of the sale's month. A row that undoes a sale
 	// has the SoldFrom of that sale.
 	SoldFrom time.Time
+	// IsGift is set for gifts and for what undoes them. They are charges of the account, but no revenue.
+	IsGift bool
 }
 
 // BillingLine is the sum of the ledger rows of one product.
@@ -168,6 +170,7 @@ func (tx *ReadTx) describeCharge(row *LedgerRow, p *BillingLine) {
 	p.Operation = charge.Kind
 	p.Years = charge.Years
 	p.Class = charge.Class
+	p.IsGift = charge.IsGift
 	p.UnitPrice = row.Amount
 	p.ServiceFrom = registry.MonthOf(charge.TermBegins(tx.Calendar()))
 	if _, tld, isName := strings.Cut(charge.Object, "."); isName {
@@ -193,6 +196,9 @@ func (p *Product) key() key {
 	if p.Row == 0 && !p.SoldFrom.IsZero() {
 		k = k.uint(uint64(p.SoldFrom.Unix()))
 	}
+	if p.IsGift {
+		k = k.bytes([]byte{1})
+	}
 	return k
 }
 
@@ -215,7 +221,7 @@ func (tx *ReadTx) EachBillingLine(month registry.Month, fn func(*BillingLine) bo
 }
 
 // AccountLinesAfter is like EachBillingLine for one account, and begins after the line whose cursor
-// is after. Lines that differ only in ServiceFrom and SoldFrom follow each other.
+// is after. Lines that differ only in ServiceFrom, SoldFrom and IsGift follow each other.
 func (tx *ReadTx) AccountLinesAfter(
 	month registry.Month, id registry.RegistrarID, currency string, after []byte, fn func(cursor []byte, line *BillingLine) bool,
 ) {
@@ -356,4 +362,5 @@ func billingLineFields(f *fields, l *BillingLine) {
 	f.signed(15, &l.Quantity)
 	f.amount(16, &l.Sum)
 	f.time(50, &l.SoldFrom)
+	f.flag(70, &l.IsGift)
 }

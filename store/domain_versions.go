@@ -15,11 +15,11 @@ type Life = iter.Seq2[time.Time, *registry.Domain]
 
 // EachDomainVersions calls fn with the Life of every domain of the TLD that existed at the instant
 // of p or at any time since, until fn returns false. A Life leaves out versions that have no
-// bearing on the time from that instant on.
+// bearing on the time from that instant on. An empty tld stands for all TLDs.
 func (p *Past) EachDomainVersions(tld registry.DomainName, fn func(Life) bool) {
 	more := true
 	p.tx.EachDomain(func(d *registry.Domain) bool {
-		if d.TLD != tld {
+		if tld != "" && d.TLD != tld {
 			return true
 		}
 		if p.isOnlyVersion(d) {
@@ -33,7 +33,7 @@ func (p *Past) EachDomainVersions(tld registry.DomainName, fn func(Life) bool) {
 		if !more {
 			return
 		}
-		if name.Parent() == tld {
+		if tld == "" || name.Parent() == tld {
 			more = fn(p.domainVersions(roid))
 		}
 	}

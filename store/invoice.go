@@ -52,6 +52,9 @@ type Invoice struct {
 	// HasCheckedRules is set if the document declares Peppol only when it has what Peppol needs, as from
 	// registry.LevelDeclaredRules on.
 	HasCheckedRules bool
+	// HasSellerRules is set if that check covers Greek sellers and the bank account of Dutch ones, as
+	// from registry.LevelSellerRules on.
+	HasSellerRules bool
 	// Index is the index of the log entry that wrote the document.
 	Index uint64
 	// Direct is set if the buyer is a customer of the house registrar, which Registrar then names.
@@ -155,6 +158,15 @@ func (tx *ReadTx) InvoicesBefore(id registry.RegistrarID, sequence uint64, fn fu
 // InvoicesOf calls fn for the documents of a month, by number, until it returns false.
 func (tx *ReadTx) InvoicesOf(month registry.Month, fn func(*Invoice) bool) {
 	tx.scan(tableInvoiceByMonth.key().uint32(uint32(month)), nil, tx.indexedInvoices(fn))
+}
+
+// CountInvoicesOf returns the number of documents that InvoicesOf finds, without reading them.
+func (tx *ReadTx) CountInvoicesOf(month registry.Month) (count uint32) {
+	tx.scan(tableInvoiceByMonth.key().uint32(uint32(month)), nil, func(_, _ []byte) bool {
+		count++
+		return true
+	})
+	return count
 }
 
 func (tx *ReadTx) indexedInvoices(fn func(*Invoice) bool) func(rest, _ []byte) bool {
@@ -278,5 +290,6 @@ func invoiceFields(f *fields, i *Invoice) {
 	text(f, 52, &i.TaxCurrency)
 	text(f, 53, &i.ExchangeRate)
 	f.flag(54, &i.HasCheckedRules)
+	f.flag(80, &i.HasSellerRules)
 	optional(f, 1100, &i.Direct, directSaleFields)
 }

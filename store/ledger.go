@@ -138,6 +138,9 @@ type LedgerRow struct {
 	Invoice string
 	// Request is the reference of the payment request of a direct customer that the row belongs to.
 	Request string
+	// IsGift is set, from registry.LevelGiftsApart on, for a charge to the house registrar that no
+	// direct customer pays. A row that undoes such a charge does not repeat it.
+	IsGift bool
 }
 
 // Registrar returns the registrar whose account the row changes.
@@ -201,6 +204,7 @@ func ledgerFields(f *fields, r *LedgerRow) {
 	text(f, 14, &r.Text)
 	text(f, 15, &r.Invoice)
 	text(f, 1100, &r.Request)
+	f.flag(1120, &r.IsGift)
 }
 
 func balanceKey(account Account, currency string) key {

@@ -1,6 +1,10 @@
 package store
 
-import "slices"
+import (
+	"slices"
+	"sort"
+	"time"
+)
 
 // LedgerAfter calls fn for the ledger rows of all accounts whose number is greater than number, the
 // oldest first, until fn returns false.
@@ -14,6 +18,20 @@ func (tx *ReadTx) LedgerAfter(number uint64, fn func(*LedgerRow) bool) {
 		}
 		return true
 	})
+}
+
+// LedgerBetween is like LedgerAfter, for the rows from begin until just before end. Registry time
+// never goes back, so the rows are in the order of their times.
+func (tx *ReadTx) LedgerBetween(begin, end time.Time, fn func(*LedgerRow) bool) {
+	before := sort.Search(int(tx.LedgerLength()), func(number int) bool {
+		isNextEarlier := false
+		tx.LedgerAfter(uint64(number), func(next *LedgerRow) bool {
+			isNextEarlier = next.At.Before(begin)
+			return false
+		})
+		return !isNextEarlier
+	})
+	tx.LedgerAfter(uint64(before), func(row *LedgerRow) bool { return row.At.Before(end) && fn(row) })
 }
 
 // AccountRowsAfter is like LedgerAfter, but for one account, which must not be the revenue account.

@@ -183,6 +183,7 @@ func policyNamesFields(f *fields, p *registry.TLDPolicy) {
 	number(f, 201, &p.FirstSerial)
 	messages(f, 60, &p.PremiumNames, premiumNameFields)
 	messages(f, 61, &p.PriceChanges, priceChangeFields)
+	messages(f, 5940, &p.DirectPriceChanges, directPriceChangeFields)
 	messages(f, 880, &p.Promotions, promotionFields)
 	f.flag(130, &p.HostAttributes)
 	number(f, 131, &p.PurgeTimeSeconds)
@@ -277,6 +278,13 @@ func priceChangeFields(f *fields, c *registry.PriceChange) {
 	f.signed(4, &c.RenewPriceMinor)
 	f.signed(5, &c.TransferPriceMinor)
 	f.signed(6, &c.RestorePriceMinor)
+}
+
+func directPriceChangeFields(f *fields, c *registry.DirectPriceChange) {
+	f.time(1, &c.From)
+	f.signed(2, &c.CreatePriceMinor)
+	f.signed(3, &c.RenewPriceMinor)
+	f.signed(4, &c.RestorePriceMinor)
 }
 
 func ttlBoundsFields(f *fields, b *registry.TTLBounds) {

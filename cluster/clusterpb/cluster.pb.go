@@ -12210,10 +12210,12 @@ type BillingRequest struct {
 	// What an import would do with this is asked for.
 	Statement *fsmpb.BillingImport `protobuf:"bytes,880,opt,name=statement,proto3" json:"statement,omitempty"`
 	// These select payment requests.
-	Show          string `protobuf:"bytes,1100,opt,name=show,proto3" json:"show,omitempty"`
-	Contact       string `protobuf:"bytes,1101,opt,name=contact,proto3" json:"contact,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Show    string `protobuf:"bytes,1100,opt,name=show,proto3" json:"show,omitempty"`
+	Contact string `protobuf:"bytes,1101,opt,name=contact,proto3" json:"contact,omitempty"`
+	// For the dry run of a closing, as in BillingClose.
+	EarlierInvoicedElsewhere bool `protobuf:"varint,1122,opt,name=earlier_invoiced_elsewhere,json=earlierInvoicedElsewhere,proto3" json:"earlier_invoiced_elsewhere,omitempty"`
+	unknownFields            protoimpl.UnknownFields
+	sizeCache                protoimpl.SizeCache
 }
 
 func (x *BillingRequest) Reset() {
@@ -12293,6 +12295,13 @@ func (x *BillingRequest) GetContact() string {
 		return x.Contact
 	}
 	return ""
+}
+
+func (x *BillingRequest) GetEarlierInvoicedElsewhere() bool {
+	if x != nil {
+		return x.EarlierInvoicedElsewhere
+	}
+	return false
 }
 
 type LedgerRequest struct {
@@ -24952,7 +24961,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\bhas_more\x18\x02 \x01(\bR\ahasMore\"\x17\n" +
 	"\x15GatherActivityRequest\";\n" +
 	"\x16GatherActivityResponse\x12!\n" +
-	"\fsilent_nodes\x18\x01 \x03(\tR\vsilentNodes\"\xe4\x01\n" +
+	"\fsilent_nodes\x18\x01 \x03(\tR\vsilentNodes\"\xa3\x02\n" +
 	"\x0eBillingRequest\x12\x12\n" +
 	"\x04what\x18\x01 \x01(\tR\x04what\x12\x14\n" +
 	"\x05month\x18\x02 \x01(\tR\x05month\x12!\n" +
@@ -24960,7 +24969,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x06number\x18\x04 \x01(\tR\x06number\x12=\n" +
 	"\tstatement\x18\xf0\x06 \x01(\v2\x1e.cadastre.fsm.v1.BillingImportR\tstatement\x12\x13\n" +
 	"\x04show\x18\xcc\b \x01(\tR\x04show\x12\x19\n" +
-	"\acontact\x18\xcd\b \x01(\tR\acontact\"\xc5\x01\n" +
+	"\acontact\x18\xcd\b \x01(\tR\acontact\x12=\n" +
+	"\x1aearlier_invoiced_elsewhere\x18\xe2\b \x01(\bR\x18earlierInvoicedElsewhere\"\xc5\x01\n" +
 	"\rLedgerRequest\x12!\n" +
 	"\fregistrar_id\x18\x01 \x01(\tR\vregistrarId\x12\x1b\n" +
 	"\bcurrency\x18\xc8\x06 \x01(\tR\bcurrency\x12\x17\n" +

@@ -52,8 +52,10 @@ func closeAt(w *billingtest.World, instant, month string) {
 }
 
 // oneAccount has only the registrar acme, whose ledger begins with a fee of 100.00 on 10 January 2026.
-func oneAccount(t *testing.T) *billingtest.World {
-	w := billingtest.New(t)
+func oneAccount(t *testing.T) *billingtest.World { return oneAccountAt(t, registry.MaxFeatureLevel) }
+
+func oneAccountAt(t *testing.T, level uint32) *billingtest.World {
+	w := billingtest.NewAt(t, level)
 	w.Do("operator", "registrar_create", `"id": "acme", "roid": "RA", "name": "Acme", "currency": "EUR", "tlds": ["example"]`)
 	w.Do("operator", "registrar_update", `"id": "acme", "billing": {"party": {"country": "DE", "tax_number": "DE123456789"}, "tax": {"category": "AE"}}`)
 	fee(w, 10000)
@@ -207,7 +209,7 @@ func TestDryRunSaysWhatTheClosingWouldWaitFor(t *testing.T) {
 }
 
 func TestFirstMonthMustBeLikely(t *testing.T) {
-	w := oneAccount(t)
+	w := oneAccountAt(t, registry.LevelEverySaleInvoiced-1)
 	wantIn(w, invoice.WhatStatus, "2026-01", "2026-01 can be closed from 2026-02-01 on")
 	wantRefusal(w, "the ledger begins in 2026-01", "billing_close", `"month": "2025-12"`)
 	passTo(w, "2026-05-01T00:00:00Z")

@@ -24,8 +24,6 @@ const (
 	closePaymentWork = 4
 	// closeAccountWork is for the rows that closing an account reads and writes.
 	closeAccountWork = 20
-	// longAgoMonths is the age, in whole months, from which the first month to be closed needs a confirmation.
-	longAgoMonths = 3
 )
 
 // billingClose begins to close a month.
@@ -54,7 +52,7 @@ func billingClose(ctx *core.Context, c *fsmpb.BillingClose) (*fsmpb.Result, erro
 		return wrong(registry.CodeParameterRange,
 			"invoices were issued for %s before the restore; close that month first", books.FirstRecovered)
 	}
-	if err := requireLikelyFirstMonth(ctx, &books, month, c.GetLongAgo()); err != nil {
+	if err := requireFirstMonth(ctx, &books, month, c); err != nil {
 		return nil, err
 	}
 	beginClosing(ctx, &books, month, ctx.Actor().GetId())
@@ -62,21 +60,24 @@ func billingClose(ctx *core.Context, c *fsmpb.BillingClose) (*fsmpb.Result, erro
 	return core.OK(), nil
 }
 
-// requireLikelyFirstMonth refuses a first month that is probably mistyped, since all later months would
-// have to be closed after it. The month that the status proposes is always accepted.
-func requireLikelyFirstMonth(ctx *core.Context, books *store.Books, month registry.Month, isConfirmed bool) error {
-	if books.Closed != 0 || !ctx.Has(registry.LevelFirstClosing) || month == ctx.Tx().NextMonth(books) {
+// requireFirstMonth refuses a first month that lies before the ledger, or that leaves earlier sales
+// without an invoice. The month that the status proposes is always accepted.
+func requireFirstMonth(ctx *core.Context, books *store.Books, month registry.Month, c *fsmpb.BillingClose) error {
+	next := ctx.Tx().NextMonth(books)
+	if books.Closed != 0 || !ctx.Has(registry.LevelFirstClosing) || month == next {
 		return nil
 	}
 	if first := ctx.Tx().FirstLedgerMonth(); month < first {
 		return core.Refuse(registry.CodeParameterRange, "month", month.String(),
 			"the ledger begins in %s, and no earlier month can be closed", first)
 	}
-	monthsSince := int(ctx.Tx().Calendar().MonthOf(ctx.Now())-month) - 1
-	if monthsSince >= longAgoMonths && !isConfirmed {
-		return core.Refuse(registry.CodeParameterPolicy, "long_ago", month.String(),
-			"this would be the first closed month, and the %d months since must then be closed and billed too; if that is meant, confirm it (--long-ago)",
-			monthsSince)
+	if !ctx.Has(registry.LevelEverySaleInvoiced) {
+		return requireRecentMonth(ctx, month, c.GetLongAgo())
+	}
+	if ctx.Tx().SkipsSales(books, month) && !c.GetEarlierInvoicedElsewhere() {
+		return core.Refuse(registry.CodeParameterPolicy, "month", month.String(),
+			"the sales before this month would never be invoiced; close %s first, or say that another system has invoiced them (--earlier-invoiced-elsewhere)",
+			next)
 	}
 	return nil
 }

@@ -46,6 +46,7 @@ func Issue(ctx *core.Context, books *store.Books, settings *registry.BillingSett
 	invoice.SettingsRevision = settings.Revision
 	invoice.Unit = ctx.Unit(invoice.Currency)
 	invoice.HasCheckedRules = ctx.Has(registry.LevelDeclaredRules)
+	invoice.HasSellerRules = ctx.Has(registry.LevelSellerRules)
 	invoice.Number = settings.InvoiceNumber(invoice.Sequence, invoice.Day())
 	_, invoice.TaxAmount = invoice.Sums.Total()
 	if len(invoice.Sums) == 0 {

@@ -27,5 +27,16 @@ func (r *Context) isGift(tld *registry.TLD, d *registry.Domain, paid *Paid) bool
 	return paid == nil && r.Has(registry.LevelCustomers) && IsBilledDirectly(&r.tx.ReadTx, tld, d)
 }
 
+// isChargeForGift reports whether the house registrar bears a charge that no customer has paid, in
+// a TLD whose customers are billed. No invoice will have that charge.
+func isChargeForGift(tx *store.ReadTx, charge *store.LedgerRow) bool {
+	tld, found := tx.TLDOf(registry.DomainName(charge.Object))
+	if !found || charge.Request != "" || !BillsCustomers(tx, tld) {
+		return false
+	}
+	house, hasHouse := tx.HouseRegistrar()
+	return hasHouse && charge.From == store.RegistrarAccount(house.ID)
+}
+
 // GiftNote is the text that front ends show for an order that is a gift (see isGift).
 const GiftNote = "This is a gift: the customer is not asked to pay, and gets no invoice. To sell instead, make a payment request."

@@ -89,6 +89,7 @@ func (r *Context) postSale(d *registry.Domain, termEnd time.Time, row store.Ledg
 			row.PaysFrom = termEnd
 		}
 	}
+	row.IsGift = r.Has(registry.LevelGiftsApart) && isChargeForGift(&r.tx.ReadTx, &row)
 	return r.Post(row)
 }
 

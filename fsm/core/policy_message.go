@@ -25,6 +25,7 @@ func PolicyFromProto(p *fsmpb.TLDPolicy) registry.TLDPolicy {
 	out.TransferCodes = registry.TransferCodes(min(p.GetTransferCodes(), math.MaxUint8))
 	out.Approval = staffApprovalFromProto(p.GetApproval())
 	out.Promotions = promotionsFromProto(p.GetPromotions())
+	out.DirectPriceChanges = directPriceChangesFromProto(p.GetDirectPriceChanges())
 	out.DropFees = dropFeesFromProto(p.GetDropFees())
 	out.Records = ownRecordsFromProto(p.GetRecords())
 	out.Parking = registry.ParkingPolicy{Addresses: addressesFromProto(p.GetParking().GetAddresses()), TTLSeconds: p.GetParking().GetTtlSeconds()}
@@ -62,6 +63,7 @@ func PolicyToProto(p *registry.TLDPolicy) *fsmpb.TLDPolicy {
 	copyMatchingFields(out, p)
 	out.Approval = staffApprovalToProto(&p.Approval)
 	out.Promotions = promotionsToProto(p.Promotions)
+	out.DirectPriceChanges = directPriceChangesToProto(p.DirectPriceChanges)
 	out.DropFees = dropFeesToProto(p.DropFees)
 	out.Records = ownRecordsToProto(p.Records)
 	if p.Parking.IsOn() || p.Parking.TTLSeconds != 0 {

@@ -39,6 +39,33 @@ func priceChangesToProto(changes []registry.PriceChange) []*fsmpb.PriceChange {
 	return out
 }
 
+func (k *Checker) directPriceChanges(changes []*fsmpb.DirectPriceChange) {
+	k.Count("direct_price_changes", len(changes), policy.MaxPriceChanges)
+	for _, c := range changes {
+		k.TimeInRange("from", c.GetFromMs())
+	}
+}
+
+func directPriceChangesFromProto(changes []*fsmpb.DirectPriceChange) (out []registry.DirectPriceChange) {
+	for _, c := range changes {
+		out = append(out, registry.DirectPriceChange{
+			From:             time.UnixMilli(c.GetFromMs()).UTC(),
+			CreatePriceMinor: c.GetCreatePriceMinor(), RenewPriceMinor: c.GetRenewPriceMinor(), RestorePriceMinor: c.GetRestorePriceMinor(),
+		})
+	}
+	return out
+}
+
+func directPriceChangesToProto(changes []registry.DirectPriceChange) (out []*fsmpb.DirectPriceChange) {
+	for _, c := range changes {
+		out = append(out, &fsmpb.DirectPriceChange{
+			FromMs:           c.From.UnixMilli(),
+			CreatePriceMinor: c.CreatePriceMinor, RenewPriceMinor: c.RenewPriceMinor, RestorePriceMinor: c.RestorePriceMinor,
+		})
+	}
+	return out
+}
+
 // checkCurrencyChange says whether a TLD can have the currency of its new policy. Registrations
 // are renewed at the cost of their registrars, from their accounts in the currency of the TLD.
 func (r *Context) checkCurrencyChange(old, next *registry.TLD) error {

@@ -273,6 +273,7 @@ func (k *Checker) tldPut(c *fsmpb.TLDPut) {
 	k.Count("premium_names", len(p.GetPremiumNames()), policy.MaxPremiumNames)
 	k.launchPhases(p.GetLaunchPhases())
 	k.priceChanges(p.GetPriceChanges())
+	k.directPriceChanges(p.GetDirectPriceChanges())
 	k.promotions(p.GetPromotions())
 	k.Count("drop_fees", len(p.GetDropFees()), policy.MaxDropFees)
 }

@@ -48,7 +48,8 @@ func billingGenerators() []generator {
 			if closed := g.billingBooks().Closed; closed != 0 && !g.oneIn(8) {
 				month = closed.Add(1)
 			}
-			return &fsmpb.BillingClose{Month: month.String(), LongAgo: g.oneIn(4)}
+			isElsewhere := g.w.hasLevel(registry.LevelEverySaleInvoiced) && g.now.Day()%4 != 0
+			return &fsmpb.BillingClose{Month: month.String(), LongAgo: g.oneIn(4), EarlierInvoicedElsewhere: isElsewhere}
 		}},
 		{"billing_resume", "billing", 3, finance, (*dice).billingResume},
 	}

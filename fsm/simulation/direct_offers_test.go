@@ -32,9 +32,15 @@ func (e *event) withRetailTax(name registry.DomainName, house registry.Registrar
 // retailPrice is what the policy asks of a direct customer for a purchase, for which a registrar would pay p.minor.
 func (e *event) retailPrice(p purchase) int64 {
 	policy := e.is.policyOf(p.name)
-	listed := registry.Times(map[registry.Operation]int64{
+	retail := map[registry.Operation]int64{
 		"create": policy.DirectCreatePriceMinor, "renew": policy.DirectRenewPriceMinor, "restore": policy.DirectRestorePriceMinor,
-	}[p.operation], int64(max(1, p.years)))
+	}
+	for _, c := range policy.DirectPriceChanges {
+		if !c.From.After(p.at) {
+			retail = map[registry.Operation]int64{"create": c.CreatePriceMinor, "renew": c.RenewPriceMinor, "restore": c.RestorePriceMinor}
+		}
+	}
+	listed := registry.Times(retail[p.operation], int64(max(1, p.years)))
 	withTax := func(minor int64) int64 { return e.withRetailTax(p.name, p.by, p.at, minor) }
 	if listed == 0 || p.isPremium {
 		return withTax(p.minor)

@@ -29,7 +29,8 @@ func agreedPrices(tld *registry.TLD, d *registry.Domain, at time.Time) Prices {
 }
 
 // CheckPricesTakeEffect refuses prices of a new policy that would have no effect, because an entry
-// of price_changes overrides them. Prices that are the same as in the old policy are not checked.
+// of price_changes or direct_price_changes overrides them. Prices that are the same as in the old
+// policy are not checked.
 func CheckPricesTakeEffect(old, next *registry.TLD, now time.Time) error {
 	o := &old.Policy
 	n := &next.Policy
@@ -57,7 +58,7 @@ func CheckPricesTakeEffect(old, next *registry.TLD, now time.Time) error {
 			return err
 		}
 	}
-	return nil
+	return checkDirectPricesTakeEffect(o, n, now)
 }
 
 // checkChangeTakesEffect refuses a new change of prices if another change, with a later date, is

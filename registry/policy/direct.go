@@ -24,10 +24,10 @@ const (
 func checkDirect(p *registry.TLDPolicy) string {
 	link := fillPaymentLink(p.DirectPaymentLink, "", money.Amount{}, "")
 	isOdd := func(r rune) bool { return r <= ' ' || r > '~' || strings.ContainsRune(`{}<>"`, r) }
+	priceRule := checkRetailPrices(undatedDirectPrices(p), p.Currency)
 	switch {
-	case money.Min(money.Of(p.DirectCreatePriceMinor), money.Of(p.DirectRenewPriceMinor), money.Of(p.DirectRestorePriceMinor)).IsNegative(),
-		money.Max(money.Of(p.DirectCreatePriceMinor), money.Of(p.DirectRenewPriceMinor), money.Of(p.DirectRestorePriceMinor)).Greater(money.Of(maxRetailMinor)):
-		return "a price is between 0 and " + registry.FormatAmount(maxRetailMinor, p.Currency)
+	case priceRule != "":
+		return priceRule
 	case p.DirectEnabled && len(p.ExpiryNoticeDays) == 0:
 		return "payment requests are mailed on the days of expiry_notices: set those too, such as [45, 14, 3]"
 	case p.DirectEnabled && p.ExpiryGraceDays == 0:
@@ -66,12 +66,13 @@ func InvoiceYears(tld *registry.TLD) int {
 func RetailPrice(lists Lists, tld *registry.TLD, s Sale, tax registry.Tax) money.Amount {
 	unit := registry.UnitOf(tld.Policy.Currency)
 	withTax := func(amount money.Amount) money.Amount { return amount.Plus(amount.Tax(tax, unit)) }
-	listed := money.Of(tld.Policy.DirectRestorePriceMinor)
+	prices := directPrices(&tld.Policy, s.At)
+	listed := money.Of(prices.RestorePriceMinor)
 	if s.Operation == registry.OperationCreate {
-		listed = money.Of(tld.Policy.DirectCreatePriceMinor).Times(int64(s.Years))
+		listed = money.Of(prices.CreatePriceMinor).Times(int64(s.Years))
 	}
 	if s.Operation == registry.OperationRenew {
-		listed = money.Of(tld.Policy.DirectRenewPriceMinor).Times(int64(s.Years))
+		listed = money.Of(prices.RenewPriceMinor).Times(int64(s.Years))
 	}
 	if quote := Price(lists, tld, s); listed.IsZero() || quote.List.IsPremium() {
 		return withTax(quote.Amount)

@@ -295,6 +295,7 @@ func checkPolicy(name registry.DomainName, p *registry.TLDPolicy, find, parse ta
 		{"mail", checkMail(p)},
 		{"portal", checkPortal(p)},
 		{"direct", checkDirect(p)},
+		{"direct_price_changes", checkDirectPriceChanges(p)},
 		{"rdds", checkRDDS(&p.RDDS)},
 		{"ttl_bounds", checkTTLBounds(p)},
 		{"idn_tables", checkIDN(p, find, parse)},

@@ -37,6 +37,7 @@ func formsUnder(tld registry.DomainName, currency string) map[reflect.Type]form 
 		return parsePremiumNames(key, names, tld, currency)
 	})
 	addPriced(forms, currency, PriceChanges, parsePriceChanges)
+	addPriced(forms, currency, directPriceChanges, parseDirectPriceChanges)
 	addPriced(forms, currency, Promotions, parsePromotions)
 	addPriced(forms, currency, dropFees, parseDropFees)
 	add(forms, launchPhases, parseLaunchPhases)

@@ -91,25 +91,35 @@ func parsePriceChanges(key string, documents []PriceChange, currency string) ([]
 			return nil, &KeyError{Key: key + ".from", Err: err}
 		}
 		change := registry.PriceChange{From: at.UTC().Truncate(time.Millisecond), Class: input.Class}
-		prices := []struct {
-			key, text string
-			minor     *int64
-		}{
+		prices := []datedPrice{
 			{"create_price", input.CreatePrice, &change.CreatePriceMinor}, {"renew_price", input.RenewPrice, &change.RenewPriceMinor},
 			{"restore_price", input.RestorePrice, &change.RestorePriceMinor}, {"transfer_price", input.TransferPrice, &change.TransferPriceMinor},
 		}
 		if input.Class != "" && input.TransferPrice == "" {
 			prices = prices[:len(prices)-1]
 		}
-		for _, price := range prices {
-			if price.text == "" {
-				return nil, fmt.Errorf("key \"%s.%s\" is missing in the change from %s: list every price, also those that stay the same", key, price.key, input.From)
-			}
-			if *price.minor, err = ParseAmount(price.text, currency); err != nil {
-				return nil, fmt.Errorf("key \"%s.%s\" from %s: %w", key, price.key, input.From, err)
-			}
+		if err := parseDatedPrices(key, input.From, currency, prices); err != nil {
+			return nil, err
 		}
 		changes = append(changes, change)
 	}
 	return changes, nil
+}
+
+// datedPrice is one price of a change, and where to store it.
+type datedPrice struct {
+	key, text string
+	minor     *int64
+}
+
+func parseDatedPrices(key string, from timetext.Value, currency string, prices []datedPrice) (err error) {
+	for _, price := range prices {
+		if price.text == "" {
+			return fmt.Errorf("key \"%s.%s\" is missing in the change from %s: list every price, also those that stay the same", key, price.key, from)
+		}
+		if *price.minor, err = ParseAmount(price.text, currency); err != nil {
+			return fmt.Errorf("key \"%s.%s\" from %s: %w", key, price.key, from, err)
+		}
+	}
+	return nil
 }
