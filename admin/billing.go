@@ -17,7 +17,7 @@ import (
 // Billing streams the answer to a request about invoices or closed months. An empty summary follows
 // the answer and tells the caller that the answer is complete.
 func (s *Service) Billing(req *clusterpb.BillingRequest, stream grpc.ServerStreamingServer[clusterpb.ReportChunk]) (err error) {
-	r := &invoice.Request{What: req.GetWhat(), Number: req.GetNumber()}
+	r := &invoice.Request{What: req.GetWhat(), Number: req.GetNumber(), IsEarlierInvoicedElsewhere: req.GetEarlierInvoicedElsewhere()}
 	if req.GetRegistrarId() != "" {
 		r.Registrar, err = registry.ParseRegistrarID(req.GetRegistrarId())
 	}

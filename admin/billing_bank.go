@@ -62,6 +62,10 @@ func (s *Service) writeBilling(ctx context.Context, req *clusterpb.BillingReques
 			}
 			return s.ledger.Revenue(tx, cmp.Or(r.Month, tx.Calendar().MonthOf(tx.Now()))), ctx.Err()
 		}
+	case invoice.WhatYear:
+		answer = func(tx *store.ReadTx) (any, error) {
+			return ledger.Year(ctx, tx, cmp.Or(r.Month, tx.Calendar().MonthOf(tx.Now())))
+		}
 	default:
 		return s.store.LongView(ctx, func(ctx context.Context, tx *store.ReadTx) error {
 			r.Read = s.visibleTo(ctx, tx).Invoice

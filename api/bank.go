@@ -35,6 +35,7 @@ func bankRoutes() []route {
 			calls.AccessToSend(&fsmpb.BillingDecide{}), unassignBankPayment).
 			explained("What the money has bought stays, so a payer whose balance is less than their share is left in debt."),
 		handle("GET /v1/revenue", "getRevenue", "Show revenue by month, TLD and operation, and the renewal rate", staff, getRevenue),
+		handle("GET /v1/year", "getYear", "Show names, the renewal rate and revenue of twelve months by TLD and registrar", staff, getYear),
 	}
 }
 
@@ -233,13 +234,17 @@ type revenueInput struct {
 }
 
 func getRevenue(c *call, in *revenueInput) (*ledger.RevenueReport, error) {
-	return askBilling[ledger.RevenueReport](c, invoice.WhatRevenue, in.Month)
+	return askBilling[ledger.RevenueReport](c, &clusterpb.BillingRequest{What: invoice.WhatRevenue, Month: in.Month})
 }
 
-// askBilling sends a Billing request about a month to the admin service, and decodes the JSON
-// answer. The answer may take long to compute.
-func askBilling[T any](c *call, what, month string) (*T, error) {
-	stream, err := c.admin().Billing(c.ctx, &clusterpb.BillingRequest{What: what, Month: month})
+func getYear(c *call, in *revenueInput) (*ledger.YearReport, error) {
+	return askBilling[ledger.YearReport](c, &clusterpb.BillingRequest{What: invoice.WhatYear, Month: in.Month})
+}
+
+// askBilling sends a Billing request to the admin service, and decodes the JSON answer.
+// The answer may take long to compute.
+func askBilling[T any](c *call, request *clusterpb.BillingRequest) (*T, error) {
+	stream, err := c.admin().Billing(c.ctx, request)
 	if err != nil {
 		return nil, err
 	}

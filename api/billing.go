@@ -85,25 +85,33 @@ type monthPath struct {
 
 type closeMonthInput struct {
 	monthPath
-	LongAgo bool   `json:"long_ago,omitempty" doc:"Confirms a first month after which three or more have ended."`
-	Reason  string `json:"reason,omitempty"`
+	LongAgo                  bool   `json:"long_ago,omitempty" doc:"Confirms a first month after which three or more have ended. From feature level 12 on, it has no effect."`
+	EarlierInvoicedElsewhere bool   `json:"earlier_invoiced_elsewhere,omitempty" doc:"Lets the first closing skip months with sales, because another system has invoiced them."`
+	Reason                   string `json:"reason,omitempty"`
 }
 
 func closeMonth(c *call, in *closeMonthInput) (*Outcome, error) {
-	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_BillingClose{BillingClose: &fsmpb.BillingClose{Month: in.Month, LongAgo: in.LongAgo}}})
+	closing := &fsmpb.BillingClose{Month: in.Month, LongAgo: in.LongAgo, EarlierInvoicedElsewhere: in.EarlierInvoicedElsewhere}
+	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_BillingClose{BillingClose: closing}})
 }
 
-func planMonth(c *call, in *monthPath) (*invoice.MonthTotals, error) {
-	return askBilling[invoice.MonthTotals](c, invoice.WhatDryRun, in.Month)
+type planMonthInput struct {
+	monthPath
+	EarlierInvoicedElsewhere bool `query:"earlier_invoiced_elsewhere" doc:"As for the closing."`
+}
+
+func planMonth(c *call, in *planMonthInput) (*invoice.MonthTotals, error) {
+	return askBilling[invoice.MonthTotals](c,
+		&clusterpb.BillingRequest{What: invoice.WhatDryRun, Month: in.Month, EarlierInvoicedElsewhere: in.EarlierInvoicedElsewhere})
 }
 
 func getMonth(c *call, in *monthPath) (*invoice.MonthTotals, error) {
-	return askBilling[invoice.MonthTotals](c, invoice.WhatTotals, in.Month)
+	return askBilling[invoice.MonthTotals](c, &clusterpb.BillingRequest{What: invoice.WhatTotals, Month: in.Month})
 }
 
 type exportMonthInput struct {
 	monthPath
-	What string `path:"what" enum:"lines,balances,revenue,rows,tax,direct"`
+	What string `path:"what" enum:"lines,balances,revenue,rows,tax,direct,gifts"`
 }
 
 func exportMonth(c *call, in *exportMonthInput) (*File, error) {

@@ -108,6 +108,7 @@ func rightsOfBank() []right {
 		{"GET /v1/customers/1", "", "billing customer 1", ""},
 		{"POST /v1/customers/1/join", `{"into": 2}`, "billing join 1 2", ""},
 		{"GET /v1/revenue", "", "billing revenue", ""},
+		{"GET /v1/year", "", "billing year", ""},
 		{"GET /v1/registrars/registrar-a/promotions", "", "/registrars/registrar-a/promotions", ""},
 		{"GET /v1/tlds/example/promotions", "", "tld show example", ""},
 		{"PUT /v1/tlds/example/promotions/P", `{"from": "2030-01-01", "until": "2030-02-01", "operations": ["create"], "price": "1"}`, "/tlds/example/toml/change", ""},

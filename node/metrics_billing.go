@@ -22,7 +22,7 @@ type billingDescs struct {
 
 func newBillingDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *billingDescs {
 	return &billingDescs{
-		waits: desc("billing_closing_waits", "1 while the closing of a month waits for the billing details of a registrar, else 0."),
+		waits: desc("billing_closing_waits", "1 while the closing of a month waits for a registrar's billing details or for a decision about earlier sales, else 0."),
 		held:  desc("billing_invoices_held", "1 from a restore until staff have resumed billing, if it is set up; else 0."),
 		waitingNames: desc("billing_names_waiting",
 			"Names of direct customers that have waited too long for the books, among the first 100 requests.", "needs"),
@@ -37,8 +37,10 @@ func newBillingDescs(desc func(name, help string, labels ...string) *prometheus.
 
 func (d *billingDescs) collect(out chan<- prometheus.Metric, n *node) {
 	var books store.Books
+	var isClosingWaiting bool
 	_ = n.store.View(func(tx *store.ReadTx) error { // a failing store ends the node
 		books = tx.Books()
+		isClosingWaiting = invoice.IsClosingWaiting(tx)
 		inForce := holds.InForce(tx)
 		for _, h := range holds.All() {
 			gauges(out)(d.restoreHolds, boolValue(slices.Contains(inForce, h)), h.Name)
@@ -58,6 +60,6 @@ func (d *billingDescs) collect(out chan<- prometheus.Metric, n *node) {
 		gauges(out)(d.skippedEntry, float64(hold.SkippedEntry))
 		return nil
 	})
-	gauges(out)(d.waits, boolValue(books.Closing != nil && books.Closing.WaitsFor != ""))
+	gauges(out)(d.waits, boolValue(isClosingWaiting))
 	gauges(out)(d.held, boolValue(books.AwaitsResume()))
 }

@@ -119,6 +119,10 @@ func (r *run) listPolicyDates(start time.Time) {
 				add(c.From, calendar.KindPrice, "new prices%s: %s %s to register, %s to renew", class,
 					registry.FormatAmount(c.CreatePriceMinor, p.Currency), p.Currency, registry.FormatAmount(c.RenewPriceMinor, p.Currency))
 			}
+			for _, c := range p.DirectPriceChanges {
+				add(c.From, calendar.KindPrice, "new prices for direct customers: %s %s to register, %s to renew",
+					registry.FormatAmount(c.CreatePriceMinor, p.Currency), p.Currency, registry.FormatAmount(c.RenewPriceMinor, p.Currency))
+			}
 			for _, promotion := range p.Promotions {
 				add(promotion.From, calendar.KindPrice, "the promotion %s begins", promotion.Name)
 				add(promotion.Until, calendar.KindPrice, "the promotion %s ends", promotion.Name)

@@ -121,7 +121,7 @@ var metricRules = []metricRule{
 	{alert: "CadastreNamesWithoutHolder", urgency: Soon, series: []string{"cadastre_billing_names_without_holder"}, op: ">", limit: 0,
 		about: "cluster", text: "names that are due and have no holder to ask for payment: {value}", command: "cadastre billing status"},
 	{alert: "CadastreClosingWaits", urgency: Soon, series: []string{"cadastre_billing_closing_waits"}, op: "==", limit: 1,
-		about: "cluster", text: "the closing of a month waits for the billing details of a registrar", command: "cadastre billing status"},
+		about: "cluster", text: "the closing of a month waits for a registrar's billing details or for a decision about earlier sales", command: "cadastre billing status"},
 	{alert: "CadastreInvoicesHeld", urgency: Soon, series: []string{"cadastre_billing_invoices_held"}, op: "==", limit: 1,
 		about: "cluster", text: holds.Named(holds.Billing).Effect + " since a restore", command: holds.Named(holds.Billing).Step()},
 

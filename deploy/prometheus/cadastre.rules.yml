@@ -661,8 +661,8 @@ groups:
         expr: max by (job) (cadastre_billing_closing_waits) == 1
         labels: {severity: warning}
         annotations:
-          summary: "the closing of a month waits for the billing details of a registrar"
-          description: "The remaining registrars get no invoices until then. Run `cadastre billing status` to see what is missing. See docs/staff/invoices.md, \"Close the month\"."
+          summary: "the closing of a month waits for a registrar's billing details or for a decision about earlier sales"
+          description: "Registrars get no further invoices until then. Run `cadastre billing status` to see what is missing. See docs/staff/invoices.md, \"Close the month\"."
 
       - alert: CadastreTrademarkListStale
         expr: max by (job, list) (cadastre_tmch_list_stale) == 1

@@ -54,7 +54,7 @@ func ledgerTable(tx *store.ReadTx, personal bool) table {
 		text("to_account", func(p posting) store.Account { return p.To }),
 		text("currency", func(p posting) string { return p.Currency }),
 		amount("amount_hundredths", func(p posting) money.Amount { return p.Amount }),
-		amount("revenue_hundredths", func(p posting) money.Amount { return p.Amount.Times(p.sale.Sign) }),
+		amount("revenue_hundredths", func(p posting) money.Amount { return p.sale.Revenue }),
 		text("domain", func(p posting) string { return p.Object }),
 		text("tld", func(p posting) string { return p.sale.TLD }),
 		optional(number("years", func(p posting) uint32 { return p.Years })),
@@ -62,6 +62,7 @@ func ledgerTable(tx *store.ReadTx, personal bool) table {
 		optional(number("undoes", func(p posting) uint64 { return p.Undoes })),
 		text("invoice", func(p posting) string { return p.Invoice }),
 		text("request", func(p posting) string { return p.Request }),
+		amount("gift_hundredths", func(p posting) money.Amount { return p.sale.Gift }),
 	}
 	if personal { // staff and payers write names into these
 		columns = append(columns, text("reference", func(p posting) string { return p.Reference }), text("reason", func(p posting) string { return p.Text }))

@@ -16,7 +16,9 @@ import (
 )
 
 // Exports lists the CSV files of a closed month.
-func Exports() []string { return []string{"lines", "balances", "revenue", "rows", "tax", "direct"} }
+func Exports() []string {
+	return []string{"lines", "balances", "revenue", "rows", "tax", "direct", "gifts"}
+}
 
 // export holds the state while one of the CSV files of a closed month is written.
 type export struct {
@@ -37,9 +39,12 @@ type export struct {
 func Export(ctx context.Context, tx *store.ReadTx, what string, month registry.Month, id registry.RegistrarID, w io.Writer) error {
 	out := listing.NewCSV(w)
 	e := &export{ctx: ctx, tx: tx, only: id, write: out.Write, booked: map[account]*bookings{}, numbers: map[uint64]string{}}
-	run := map[string]func(){"lines": e.lines, "balances": e.balances, "revenue": e.revenue, "rows": e.rows, "tax": e.taxes, "direct": e.directSales}[what]
+	run := map[string]func(){
+		"lines": func() { e.lines(isRevenue) }, "gifts": func() { e.lines(isGift) },
+		"balances": e.balances, "revenue": e.revenue, "rows": e.rows, "tax": e.taxes, "direct": e.directSales,
+	}[what]
 	if run == nil {
-		return refuse(registry.CodeParameterSyntax, "what", what, "the exports are lines, balances, revenue, rows, tax and direct")
+		return refuse(registry.CodeParameterSyntax, "what", what, "the exports are lines, balances, revenue, rows, tax, direct and gifts")
 	}
 	var isClosed bool
 	if e.closed, isClosed = tx.ClosedMonth(month); !isClosed {
@@ -96,8 +101,10 @@ func (e *export) invoiceOf(line *store.BillingLine) string {
 }
 
 func isRevenue(line *store.BillingLine) bool {
-	return line.Group == store.LinesCharges || line.Group == store.LinesCreditNotes
+	return !line.IsGift && (line.Group == store.LinesCharges || line.Group == store.LinesCreditNotes)
 }
+
+func isGift(line *store.BillingLine) bool { return line.IsGift }
 
 // serviceMonths returns the number of months over which the income of a line is spread.
 func serviceMonths(p *store.Product) int { return max(1, 12*int(p.Years)) }
@@ -116,11 +123,11 @@ func undoing(p *store.Product) string {
 	return p.Undoing.String()
 }
 
-func (e *export) lines() {
+func (e *export) lines(isWanted func(*store.BillingLine) bool) {
 	e.row("month", "registrar", "currency", "invoice", "tld", "operation", "undoing", "years",
 		"price_class", "service_from", "service_to", "quantity", "unit_price", "sum", "reason")
 	e.tx.EachBillingLine(e.closed.Month, func(l *store.BillingLine) bool {
-		return !isRevenue(l) || !e.covers(l.Registrar) || e.row(
+		return !isWanted(l) || !e.covers(l.Registrar) || e.row(
 			l.Month.String(), string(l.Registrar), l.Currency, e.invoiceOf(l), string(l.TLD), l.Operation.String(), undoing(&l.Product), unlessZero(l.Years), l.Class,
 			l.ServiceFrom.String(), l.ServiceFrom.Add(serviceMonths(&l.Product)-1).String(), strconv.FormatInt(l.Quantity, 10), e.amount(l.UnitPrice, l.Currency),
 			e.amount(l.Sum, l.Currency), l.Text)
@@ -189,11 +196,15 @@ func (e *export) rows() {
 		if r.Years > 0 && r.Undoes == 0 {
 			begins = r.TermBegins(calendar).Format(time.DateOnly)
 		}
+		reason := r.Text
+		if line.IsGift {
+			reason = "gift"
+		}
 		at := calendar.In(countsAt(calendar, r, e.closed.Month)).Format(time.RFC3339)
 		return r.IsOfCustomer() || line.Group == store.LinesReserved || !e.covers(line.Registrar) || e.row(
 			unlessZero(r.Number), at, string(line.Registrar), r.Currency,
 			cmp.Or(r.Invoice, e.directInvoiceOf(r), e.invoiceOf(&line)), r.Kind.String(), cmp.Or(r.Object, r.Request),
-			unlessZero(r.Years), line.Class, begins, e.amount(line.Sum, r.Currency), unlessZero(r.Undoes), r.Reference, r.Text)
+			unlessZero(r.Years), line.Class, begins, e.amount(line.Sum, r.Currency), unlessZero(r.Undoes), r.Reference, reason)
 	}
 	entered := func(r *store.LedgerRow) bool { return r.Number <= e.closed.LastRow && (r.CountsIn != 0 || write(r)) }
 	if e.only == "" {

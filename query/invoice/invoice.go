@@ -155,7 +155,7 @@ func DocumentOf(tx *store.ReadTx, i *store.Invoice) (*InvoiceDocument, error) {
 		d.completeDirect(i, tx.Calendar())
 	}
 	if i.HasCheckedRules {
-		d.Rules = rulesOf(&d.Seller, &d.Buyer.Party)
+		d.Rules = rulesOf(d, i.HasSellerRules)
 	}
 	return d, nil
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/fsm/billing"
 	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
@@ -46,9 +47,13 @@ func (d *InvoiceDocument) Registration(p *BillingParty) (scheme, number string) 
 	return splitScheme(p.RegistrationNumber)
 }
 
-// rulesOf returns the rules that a new document between two parties declares.
-func rulesOf(seller, buyer *BillingParty) string {
-	if len(sellerLacks(seller))+len(buyerLacks(seller, buyer)) > 0 {
+// rulesOf returns the rules that a document declares. hasSellerRules is that of the store.Invoice.
+func rulesOf(d *InvoiceDocument, hasSellerRules bool) string {
+	missing := append(sellerLacks(&d.Seller), buyerLacks(&d.Seller, &d.Buyer.Party)...)
+	if hasSellerRules {
+		missing = append(missing, nationalSellerLacks(&d.Seller, len(d.BankAccounts) > 0)...)
+	}
+	if len(missing) > 0 {
 		return RulesEN16931
 	}
 	return RulesPeppol
@@ -87,6 +92,18 @@ func sellerLacks(seller *BillingParty) []string {
 	return append(partyLacks(seller, registerSchemes(seller.Country)), addressLacks(seller)...)
 }
 
+// nationalSellerLacks returns what Peppol misses of a Greek or a Dutch seller beyond sellerLacks.
+func nationalSellerLacks(seller *BillingParty, hasBankAccount bool) []string {
+	switch {
+	case seller.Country == "GR" || strings.HasPrefix(seller.TaxNumber, "EL"): // GR-R-001 and GR-R-004
+		return []string{"Greek invoice numbers with their MARK, which Cadastre does not write"}
+	case seller.Country == "NL" && !hasBankAccount: // NL-R-007
+		return []string{"a bank account in the invoice's currency"}
+	default:
+		return nil
+	}
+}
+
 // buyerLacks returns what Peppol misses of a buyer, or of a sale within one country.
 func buyerLacks(seller, buyer *BillingParty) []string {
 	if buyer.Country != seller.Country {
@@ -112,7 +129,12 @@ func peppolRemarks(tx *store.ReadTx, settings *registry.BillingSettings) (remark
 	}
 	const alone = "declare EN 16931 alone. For Peppol"
 	seller := partyOf(&settings.Seller)
-	if missing := sellerLacks(&seller); len(missing) > 0 {
+	missing := sellerLacks(&seller)
+	if tx.FeatureLevel() >= registry.LevelSellerRules {
+		lacksAccount := func(tld *registry.TLD) bool { return len(billing.AccountsIn(tx, tld.Policy.Currency)) == 0 }
+		missing = append(missing, nationalSellerLacks(&seller, !slices.ContainsFunc(tx.TLDs(), lacksAccount))...)
+	}
+	if len(missing) > 0 {
 		remarks = append(remarks, fmt.Sprintf("Invoices %s, the seller needs %s (see: cadastre billing settings).", alone, strings.Join(missing, " and ")))
 	}
 	if seller.ElectronicAddress == "" { // such a registry does not use Peppol, and need not hear of each registrar

@@ -19,6 +19,7 @@ func invoiceBetween(t *testing.T, level uint32, seller, buyer party) (w *billing
 	const details = `"street": ["Quay 1"], "postal_code": "1000", "city": "Town", "country": %q, "registration_number": %q, "electronic_address": %q`
 	w = billingtest.NewAt(t, level)
 	w.Do("operator", "billing_settings", `"number_prefix": "INV-", "terms_days": 14, "tax": {"category": "O", "note": "No VAT"},
+		"bank_accounts": [{"currency": "EUR", "iban": "NL91ABNA0417164300"}],
 		"seller": {"name": "Registry", `+details+`}`, seller.country, seller.registration, seller.address)
 	w.Do("operator", "registrar_create", `"id": "buyer", "roid": "B", "currency": "EUR", "tlds": ["example"]`)
 	w.Do("operator", "registrar_update", `"id": "buyer", "billing": {"party": {"name": "Buyer", `+details+`}}`,
@@ -60,6 +61,8 @@ func TestInvoiceDeclaresOnlyTheRulesThatItKeeps(t *testing.T) {
 		"DK-R-014":            {party{"DK", "12345678", address}, belgian, "0184:"},
 		"DK, abroad":          {party{"DK", "0184:DK12345678", address}, belgian, ""},
 		"DK-R-005":            {party{"DK", "0184:DK12345678", address}, party{"DK", "0184:DK87654321", address}, "payment code"},
+		"GR-R-001":            {party{"GR", "1", address}, belgian, "MARK"},
+		"only the buyer, GR":  {belgian, party{"GR", "1", address}, ""},
 		"DE, abroad":          {party{"DE", "HRB 1", address}, belgian, ""},
 		"DE-R-006":            {party{"DE", "HRB 1", address}, party{"DE", "HRB 2", address}, "telephone"},
 	} {
@@ -110,5 +113,29 @@ func TestDutchBuyerNeedsAPostalCodeForPeppol(t *testing.T) {
 	slices.Sort(rules)
 	if want := []string{"1.00 en16931", "150.00 peppol"}; !slices.Equal(rules, want) {
 		t.Errorf("the invoices declare %q, want %q", rules, want)
+	}
+}
+
+// NL-R-007
+func TestDutchSellerNeedsABankAccountForPeppol(t *testing.T) {
+	dutch := party{"NL", "0106:12345678", "0106:12345678"}
+	w, _ := invoiceBetween(t, registry.LevelSellerRules-1, dutch, dutch)
+	w.Do("operator", "billing_settings", `"number_prefix": "INV-", "tax": {"category": "O"}, "seller": {"name": "Registry", "street": ["Quay 1"],
+		"postal_code": "1000", "city": "Town", "country": "NL", "registration_number": "0106:12345678", "electronic_address": "0106:12345678"}`)
+	const fee = `"registrar": "buyer", "kind": "fee", "amount_minor": 100, "text": "Training"`
+	w.Do("operator", "billing_book", fee)
+	w.CloseMonth()
+	w.Do("operator", "feature_level_raise", `"level": %d`, registry.LevelSellerRules)
+	w.Do("operator", "billing_book", fee)
+	w.CloseMonth()
+	var rules []string
+	for _, d := range w.Documents() {
+		rules = append(rules, d.Rules)
+	}
+	if want := []string{"peppol", "peppol", "en16931"}; !slices.Equal(rules, want) {
+		t.Errorf("the invoices declare %q, want %q", rules, want)
+	}
+	if status := w.Write(invoice.Request{What: invoice.WhatStatus}); !strings.Contains(status, "the seller needs a bank account") {
+		t.Errorf("the status is %s", status)
 	}
 }

@@ -37,6 +37,7 @@ const (
 	WhatPayee    = "payee"    // in words, whose reference or name the number is, and what they were asked to pay
 	WhatLayout   = "layout"   // the store.BankLayout
 	WhatRevenue  = "pictures" // a ledger.RevenueReport; "revenue" is one of the Exports
+	WhatYear     = "year"     // a ledger.YearReport
 )
 
 // Request is what the command line asks a node for. Its filters may be zero.
@@ -45,6 +46,8 @@ type Request struct {
 	Month     registry.Month
 	Registrar registry.RegistrarID
 	Number    string
+	// IsEarlierInvoicedElsewhere lets WhatDryRun try a first month that has sales before it.
+	IsEarlierInvoicedElsewhere bool
 	// Read, if set, takes the place of the function Read for WhatFiles.
 	Read func(id registry.RegistrarID, number string) (*InvoiceDocument, error)
 }
@@ -106,7 +109,7 @@ func Write(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writer) (err 
 	case r.What == WhatTotals:
 		answer, err = ReadTotals(tx, r.Month)
 	case r.What == WhatDryRun:
-		answer, err = DryRun(ctx, tx, r.Month)
+		answer, err = DryRun(ctx, tx, r.Month, r.IsEarlierInvoicedElsewhere)
 	case r.What == WhatFiles:
 		return writeFiles(ctx, tx, r, json.NewEncoder(w))
 	default:

@@ -12,7 +12,7 @@ import (
 // BillingStatus says how far the bookkeeping has come.
 type BillingStatus struct {
 	Summary    string              `json:"summary" doc:"The state in a sentence or two."`
-	NextMonth  string              `json:"next_month" doc:"The month to close next. At first, the last one that is over, unless the ledger begins later."`
+	NextMonth  string              `json:"next_month" doc:"The month to close next. At first, the one in which the ledger begins."`
 	Closing    string              `json:"closing" doc:"The month that is being closed, if any."`
 	WaitsFor   string              `json:"waits_for" doc:"The registrar whose billing details the closing waits for."`
 	Held       bool                `json:"held" doc:"The registry was restored, and issues and closes nothing until billing is resumed."`
@@ -25,11 +25,12 @@ type BillingStatus struct {
 
 // ClosedMonth is a month that is fixed for good.
 type ClosedMonth struct {
-	Month    string `json:"month"`
-	ClosedAt string `json:"closed_at"`
-	By       string `json:"by" doc:"Empty if it closed automatically."`
-	Accounts uint32 `json:"accounts"`
-	Invoices uint32 `json:"invoices"`
+	Month     string `json:"month"`
+	ClosedAt  string `json:"closed_at"`
+	By        string `json:"by" doc:"Empty if it closed automatically."`
+	Accounts  uint32 `json:"accounts"`
+	Invoices  uint32 `json:"invoices" doc:"The invoices and credit notes that the closing issued."`
+	Documents uint32 `json:"documents" doc:"All invoices and credit notes of the month, those of direct customers included."`
 }
 
 // IncompleteDetails names what the invoice of a registrar would lack.
@@ -46,8 +47,10 @@ func ReadStatus(tx *store.ReadTx) *BillingStatus {
 		NextMonth: next.String(), Held: books.AwaitsResume(), LastNumber: books.LastInvoice, Months: []ClosedMonth{}, Incomplete: []IncompleteDetails{},
 	}
 	for _, m := range tx.ClosedMonths() {
-		s.Months = append(s.Months,
-			ClosedMonth{Month: m.Month.String(), ClosedAt: m.ClosedAt.UTC().Format(time.RFC3339), By: m.By, Accounts: m.Accounts, Invoices: m.Invoices})
+		s.Months = append(s.Months, ClosedMonth{
+			Month: m.Month.String(), ClosedAt: m.ClosedAt.UTC().Format(time.RFC3339), By: m.By,
+			Accounts: m.Accounts, Invoices: m.Invoices, Documents: tx.CountInvoicesOf(m.Month),
+		})
 	}
 	lacks := ""
 	if c := books.Closing; c != nil {
@@ -75,6 +78,9 @@ func ReadStatus(tx *store.ReadTx) *BillingStatus {
 		s.Summary = fmt.Sprintf("Closing %s waits, because the invoice for %s lacks %s. It goes on by itself once that is set.", s.Closing, s.WaitsFor, lacks)
 	case s.Closing != "":
 		s.Summary = fmt.Sprintf("%s is being closed: %d accounts are done.", s.Closing, books.Closing.Accounts)
+	case books.CloseOnDay != 0 && tx.SkipsSales(&books, books.AutoFrom):
+		s.Summary = fmt.Sprintf("No month closes automatically yet, because there are sales before %s. Close %s by hand, and the others follow. "+
+			"If another system has invoiced those sales, close the first month that it has not, and say so.", books.AutoFrom, next)
 	case books.CloseOnDay != 0:
 		s.Summary = fmt.Sprintf("%s closes automatically on %s.", next, books.ClosesOn(next).Format(time.DateOnly))
 	case tx.Now().Before(tx.Calendar().End(next)):
@@ -87,6 +93,13 @@ func ReadStatus(tx *store.ReadTx) *BillingStatus {
 	return s
 }
 
+// IsClosingWaiting reports whether a month cannot be closed until staff have completed a registrar's
+// details, or have decided about the sales before the first automatic closing.
+func IsClosingWaiting(tx *store.ReadTx) bool {
+	books := tx.Books()
+	return (books.Closing != nil && books.Closing.WaitsFor != "") || tx.AwaitsFirstMonth(&books)
+}
+
 // warnings returns warnings about effects of the next closing that nobody can take back.
 func warnings(tx *store.ReadTx, books *store.Books, next registry.Month) []string {
 	all := []string{}
@@ -97,7 +110,8 @@ func warnings(tx *store.ReadTx, books *store.Books, next registry.Month) []strin
 	if !found || settings.NoInvoices {
 		return all
 	}
-	if began := tx.FirstLedgerMonth(); books.Closed == 0 && books.Closing == nil && began < next {
+	isWithoutSales := tx.FeatureLevel() >= registry.LevelEverySaleInvoiced && !tx.SkipsSales(books, next)
+	if began := tx.FirstLedgerMonth(); books.Closed == 0 && books.Closing == nil && began < next && !isWithoutSales {
 		all = append(all, fmt.Sprintf("The ledger begins in %s. What was charged before the first month that is closed will be on no invoice.", began))
 	}
 	hasAccount := map[string]bool{}

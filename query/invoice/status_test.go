@@ -29,5 +29,5 @@ func TestStatusWarnsOfWhatAClosingCannotTakeBack(t *testing.T) {
 	want()
 	w.Now = w.Now.AddDate(0, 2, 0)
 	w.Do("operator", "billing_settings", `"seller": {"name": "R", "country": "NL", "registration_number": "1"}, "tax": {"category": "O"}`)
-	want("The ledger begins in 2026-01", "no bank account in EUR")
+	want("no bank account in EUR")
 }

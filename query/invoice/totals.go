@@ -17,13 +17,15 @@ import (
 
 // MonthTotals is what the closing of a month gave, or would give.
 type MonthTotals struct {
-	Month    string           `json:"month"`
-	From     string           `json:"from" doc:"Its first instant, in the registry's time zone."`
-	Until    string           `json:"until" doc:"The first instant after it."`
-	Accounts uint32           `json:"accounts"`
-	Invoices uint32           `json:"invoices" doc:"The invoices and credit notes that the closing issues."`
-	Totals   []CurrencyTotals `json:"totals" doc:"Empty if the closing would wait."`
-	Warnings []string         `json:"warnings" doc:"What to consider before the closing. For a closed month, only what the bank import still lacks."`
+	Month      string           `json:"month"`
+	From       string           `json:"from" doc:"Its first instant, in the registry's time zone."`
+	Until      string           `json:"until" doc:"The first instant after it."`
+	Accounts   uint32           `json:"accounts"`
+	Invoices   uint32           `json:"invoices" doc:"The invoices and credit notes that the closing issues."`
+	Documents  uint32           `json:"documents" doc:"All invoices and credit notes of the month, those of direct customers included."`
+	Totals     []CurrencyTotals `json:"totals" doc:"Empty if the closing would wait."`
+	Statements []StatementReach `json:"statements" doc:"How far the imported statements of each bank account reach."`
+	Warnings   []string         `json:"warnings" doc:"What to consider before the closing. For a closed month, only what the bank import still lacks."`
 }
 
 // CurrencyTotals are the sums over all accounts in one currency.
@@ -31,6 +33,7 @@ type CurrencyTotals struct {
 	Currency string `json:"currency"`
 	Payments string `json:"payments" doc:"What the bank booked in the month."`
 	Charges  string `json:"charges" doc:"Without tax, and less refunds and credits."`
+	Gifts    string `json:"gifts,omitempty" doc:"The part of the charges that the house registrar bears, and that is on no invoice."`
 	Invoiced string `json:"invoiced" doc:"The net amount of the documents that the closing issues, and of the month's invoices to direct customers."`
 	Tax      string `json:"tax" doc:"The tax on those, and what is taken without a document."`
 	Due      string `json:"due" doc:"What they ask registrars to pay."`
@@ -42,7 +45,7 @@ func ReadTotals(tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
 	if !isClosed {
 		return nil, errNotClosed(month)
 	}
-	type sum struct{ payments, charges, invoiced, tax, due money.Amount }
+	type sum struct{ payments, charges, gifts, invoiced, tax, due money.Amount }
 	sums := map[string]sum{}
 	end := tx.Calendar().End(month)
 	eachAccount(tx, &closed, func(a *store.AccountMonth) bool {
@@ -65,24 +68,61 @@ func ReadTotals(tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
 		}
 		return true
 	})
+	tx.EachBillingLine(month, func(l *store.BillingLine) bool {
+		if l.IsGift {
+			s := sums[l.Currency]
+			s.gifts = s.gifts.Plus(l.Sum)
+			sums[l.Currency] = s
+		}
+		return true
+	})
 	t := emptyTotals(tx, month)
+	t.Documents = tx.CountInvoicesOf(month)
 	t.Accounts = closed.Accounts
 	t.Invoices = closed.Invoices
 	for _, currency := range slices.Sorted(maps.Keys(sums)) {
 		s, unit := sums[currency], closed.Unit(currency)
-		t.Totals = append(t.Totals,
-			CurrencyTotals{currency, s.payments.FormatIn(unit), s.charges.FormatIn(unit), s.invoiced.FormatIn(unit), s.tax.FormatIn(unit), s.due.FormatIn(unit)})
+		totals := CurrencyTotals{
+			Currency: currency, Payments: s.payments.FormatIn(unit), Charges: s.charges.FormatIn(unit),
+			Invoiced: s.invoiced.FormatIn(unit), Tax: s.tax.FormatIn(unit), Due: s.due.FormatIn(unit),
+		}
+		if !s.gifts.IsZero() {
+			totals.Gifts = s.gifts.FormatIn(unit)
+		}
+		t.Totals = append(t.Totals, totals)
 	}
 	return t, nil
+}
+
+// Notes returns the sentences that go with the totals: the gifts, and how far the statements reach
+// unless a warning says so.
+func (t *MonthTotals) Notes() (notes []string) {
+	for _, s := range t.Totals {
+		if s.Gifts != "" {
+			notes = append(notes, fmt.Sprintf("Of the charges, %s %s are gifts, which are on no invoice.", s.Gifts, s.Currency))
+		}
+	}
+	for _, s := range t.Statements {
+		if !s.EndsEarly {
+			notes = append(notes, s.sentence())
+		}
+	}
+	return notes
 }
 
 func emptyTotals(tx *store.ReadTx, month registry.Month) *MonthTotals {
 	calendar := tx.Calendar()
 	text := func(at time.Time) string { return calendar.In(at).Format(time.RFC3339) }
-	return &MonthTotals{
+	t := &MonthTotals{
 		Month: month.String(), From: text(calendar.Begin(month)), Until: text(calendar.End(month)),
-		Totals: []CurrencyTotals{}, Warnings: bankWarnings(tx, month),
+		Totals: []CurrencyTotals{}, Statements: reachOfStatements(tx, month), Warnings: bankWarnings(tx, month),
 	}
+	for _, s := range t.Statements {
+		if s.EndsEarly {
+			t.Warnings = append(t.Warnings, s.sentence())
+		}
+	}
+	return t
 }
 
 // bankWarnings returns warnings about money that may have arrived by the end of a month and is on
@@ -109,10 +149,11 @@ func bankWarnings(tx *store.ReadTx, month registry.Month) []string {
 }
 
 // DryRun returns the totals that closing the month now would give, and fails where the closing
-// would be refused. If the first month to be closed lies long ago, DryRun needs no confirmation,
-// but adds a warning.
-func DryRun(ctx context.Context, tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
-	after, err := billing.PreviewClosing(fsm.Rules(), tx, &fsmpb.BillingClose{Month: month.String(), LongAgo: true}, ctx.Err)
+// would be refused. The confirmation that levels up to 11 want for a first month of long ago is
+// taken as given.
+func DryRun(ctx context.Context, tx *store.ReadTx, month registry.Month, isEarlierInvoicedElsewhere bool) (*MonthTotals, error) {
+	closing := &fsmpb.BillingClose{Month: month.String(), LongAgo: true, EarlierInvoicedElsewhere: isEarlierInvoicedElsewhere}
+	after, err := billing.PreviewClosing(fsm.Rules(), tx, closing, ctx.Err)
 	if err != nil {
 		return nil, err
 	}

@@ -3,6 +3,8 @@
 // and a file keeps the sums for the next start. Nothing here is replicated state: every node comes
 // to the same sums by itself.
 //
+// The report of a year (year.go) needs none of these sums: it reads the rows and the names' histories.
+//
 // Start with ledger.go.
 package ledger
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -17,6 +18,7 @@ const RevenueMonths = 12
 type RevenueReport struct {
 	Months   []string      `json:"months" doc:"The months of the report, the earliest first."`
 	Revenue  []RevenueLine `json:"revenue"`
+	Gifts    []RevenueLine `json:"gifts" doc:"What the house registrar was charged for orders that no customer pays. It is no revenue."`
 	Renewals []RenewalLine `json:"renewals"`
 }
 
@@ -50,6 +52,7 @@ type revenueKey struct {
 	month         registry.Month
 	currency, tld string
 	operation     store.LedgerKind
+	isGift        bool
 }
 
 type termKey struct {
@@ -62,8 +65,10 @@ type Sale struct {
 	// Charge is the original charge that the row undoes, or the row itself if it undoes nothing.
 	Charge *store.LedgerRow
 	TLD    string
-	// Sign is 1 for a charge, -1 for what is given back, and 0 for a row that is no revenue.
+	// Sign is 1 for a charge, -1 for what is given back, and 0 for any other row.
 	Sign int64
+	// Revenue and Gift are what the row adds to each. At least one of them is zero.
+	Revenue, Gift money.Amount
 }
 
 // SaleOf traces a row back to its charge.
@@ -82,6 +87,11 @@ func SaleOf(tx *store.ReadTx, row *store.LedgerRow) Sale {
 		sale.Charge = undone
 	}
 	_, sale.TLD, _ = strings.Cut(sale.Charge.Object, ".")
+	if sale.Charge.IsGift {
+		sale.Gift = row.Amount.Times(sale.Sign)
+	} else {
+		sale.Revenue = row.Amount.Times(sale.Sign)
+	}
 	return sale
 }
 
@@ -96,7 +106,7 @@ func (b *Ledger) addRevenue(tx *store.ReadTx, row *store.LedgerRow, month regist
 	charge := sale.Charge
 	tld := sale.TLD
 	sign := sale.Sign
-	k := revenueKey{month, row.Currency, tld, charge.Kind}
+	k := revenueKey{month, row.Currency, tld, charge.Kind, charge.IsGift}
 	b.revenue[k] = b.revenue[k].Plus(row.Amount.Times(sign))
 	if row.Kind == store.LedgerCreate {
 		b.registered[termKey{registry.MonthOf(row.At), tld}]++
@@ -112,7 +122,7 @@ func (b *Ledger) Revenue(tx *store.ReadTx, last registry.Month) *RevenueReport {
 	defer b.mu.Unlock()
 	first := last.Add(1 - RevenueMonths)
 	terms := map[termKey]RenewalLine{}
-	r := &RevenueReport{Revenue: []RevenueLine{}, Renewals: []RenewalLine{}}
+	r := &RevenueReport{Revenue: []RevenueLine{}, Gifts: []RevenueLine{}, Renewals: []RenewalLine{}}
 	for i := range RevenueMonths {
 		month := first.Add(i)
 		r.Months = append(r.Months, month.String())
@@ -121,8 +131,14 @@ func (b *Ledger) Revenue(tx *store.ReadTx, last registry.Month) *RevenueReport {
 		})
 	}
 	for k, sum := range b.revenue {
-		if k.month >= first && k.month <= last {
-			r.Revenue = append(r.Revenue, RevenueLine{k.month.String(), k.currency, k.tld, k.operation.String(), sum.Format(k.currency), sum.Minor()})
+		if k.month < first || k.month > last {
+			continue
+		}
+		line := RevenueLine{k.month.String(), k.currency, k.tld, k.operation.String(), sum.Format(k.currency), sum.Minor()}
+		if k.isGift {
+			r.Gifts = append(r.Gifts, line)
+		} else {
+			r.Revenue = append(r.Revenue, line)
 		}
 	}
 	for k, count := range b.renewed {
@@ -137,9 +153,11 @@ func (b *Ledger) Revenue(tx *store.ReadTx, last registry.Month) *RevenueReport {
 			r.Renewals = append(r.Renewals, line)
 		}
 	}
-	slices.SortFunc(r.Revenue, func(a, b RevenueLine) int {
+	inOrder := func(a, b RevenueLine) int {
 		return cmp.Or(cmp.Compare(a.Month, b.Month), cmp.Compare(a.Currency, b.Currency), cmp.Compare(a.TLD, b.TLD), cmp.Compare(a.Operation, b.Operation))
-	})
+	}
+	slices.SortFunc(r.Revenue, inOrder)
+	slices.SortFunc(r.Gifts, inOrder)
 	slices.SortFunc(r.Renewals, func(a, b RenewalLine) int { return cmp.Or(cmp.Compare(a.Month, b.Month), cmp.Compare(a.TLD, b.TLD)) })
 	return r
 }

@@ -18,7 +18,7 @@ const (
 	// node reads that many rows in a second.
 	SaveRows = 100_000
 	// savedFormat changes whenever the sums or their fields do. A file of another format is passed over.
-	savedFormat = 2
+	savedFormat = 3
 )
 
 // saved is the content of Ledger.File. In the file, it is gob-encoded and preceded by its SHA-256.
@@ -59,6 +59,7 @@ type savedSum struct {
 	Month         registry.Month
 	Currency, TLD string
 	Operation     store.LedgerKind
+	IsGift        bool
 	Sum           int64
 }
 
@@ -93,7 +94,7 @@ func (b *Ledger) Save(minRows uint64) error {
 		s.Transfers = append(s.Transfers, savedTransfer{row, t.name, t.losing})
 	}
 	for k, sum := range b.revenue {
-		s.Revenue = append(s.Revenue, savedSum{k.month, k.currency, k.tld, k.operation, sum.Minor()})
+		s.Revenue = append(s.Revenue, savedSum{k.month, k.currency, k.tld, k.operation, k.isGift, sum.Minor()})
 	}
 	s.Renewed, s.Created = savedTerms(b.renewed), savedTerms(b.registered)
 	var content bytes.Buffer
@@ -143,7 +144,7 @@ func (b *Ledger) load(tx *store.ReadTx) {
 		b.transfers[t.Row] = transfer{t.Name, t.Losing}
 	}
 	for _, r := range s.Revenue {
-		b.revenue[revenueKey{r.Month, r.Currency, r.TLD, r.Operation}] = money.Of(r.Sum)
+		b.revenue[revenueKey{r.Month, r.Currency, r.TLD, r.Operation, r.IsGift}] = money.Of(r.Sum)
 	}
 	for _, r := range s.Renewed {
 		b.renewed[termKey{r.Month, r.TLD}] = r.Sum

@@ -122,7 +122,7 @@ func (t *tally) settle(at time.Time, c charge) {
 		return
 	}
 	payer, _ := row.From.Registrar()
-	moreYears := column(min(max(row.Years, 1), maxYears) - 1)
+	moreYears := furtherYears(row)
 	switch c.Kind {
 	case registry.GraceAdd:
 		t.count(at, payer, netAdds+moreYears)
@@ -133,3 +133,26 @@ func (t *tally) settle(at time.Time, c charge) {
 		t.count(at, c.losing, losingSuccessful)
 	}
 }
+
+// countDirectSales counts what direct customers have bought in the month. Such a sale has no grace
+// period, and a restore takes one step, so the versions of the domain do not show it.
+func (t *tally) countDirectSales(tld registry.DomainName) {
+	t.tx.LedgerBetween(t.begin, t.end, func(row *store.LedgerRow) bool {
+		if row.Request == "" || registry.DomainName(row.Object).Parent() != tld {
+			return true
+		}
+		payer, _ := row.Registrar()
+		switch row.Kind {
+		case store.LedgerCreate:
+			t.count(row.At, payer, netAdds+furtherYears(row))
+		case store.LedgerRenew:
+			t.count(row.At, payer, netRenews+furtherYears(row))
+		case store.LedgerRestore:
+			t.count(row.At, payer, restored)
+		}
+		return true
+	})
+}
+
+// furtherYears returns how far the column for the period of a charge is from that for one year.
+func furtherYears(row *store.LedgerRow) column { return column(min(max(row.Years, 1), maxYears) - 1) }

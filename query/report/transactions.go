@@ -94,6 +94,7 @@ func writeTransactions(ctx context.Context, tx *store.ReadTx, r *Request, end ti
 	if err != nil {
 		return err
 	}
+	t.countDirectSales(r.TLD)
 	past := tx.Before(end)
 	if err := servers.each(ctx, past, func(sponsor registry.RegistrarID) { t.line(sponsor)[totalNameServers]++ }); err != nil {
 		return err

@@ -168,6 +168,10 @@ func (k keptAnswers) compare(t *testing.T, n *keptNode, m *upgradeManifest, r ro
 		if (n.backup != "" || r == afterRaise) && strings.HasPrefix(kept.Question, "billing requests ") {
 			endSellersRequest(want[0].([]any)[0].([]any))
 		}
+		if (n.backup != "" || r == afterRaise) && m.IsCountry && strings.HasPrefix(kept.Question, "billing status ") {
+			// The country has closed no month, and level 12 proposes the one in which its ledger begins.
+			want[0].([]any)[0].(map[string]any)["next_month"] = "2027-01"
+		}
 		if lost := firstLoss("", withoutMarked(t, kept.Question, want[0]), withoutMarked(t, kept.Question, got)); lost != "" {
 			t.Errorf("%s, %s: %s", kept.Question, r, lost)
 		}

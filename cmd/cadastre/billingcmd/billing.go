@@ -31,7 +31,7 @@ func NewBillingCommand(a *cli.App) *cobra.Command {
 		newImportCommand(a, flags), newPaymentsCommand(a, flags), newAssignCommand(a, flags), newDismissCommand(a, flags), newRevenueCommand(a, flags),
 		newDivideCommand(a, flags), newUnassignCommand(a, flags), newWaiveCommand(a, flags), newReleaseCommand(a, flags),
 		newRequestsCommand(a, flags), newRequestCommand(a, flags), newPayCommand(a, flags), newRepayCommand(a, flags),
-		newCustomerCommand(a, flags), newJoinCommand(a, flags),
+		newCustomerCommand(a, flags), newJoinCommand(a, flags), newYearCommand(a, flags),
 		newStatusCommand(a, flags), newCloseCommand(a, flags), newExportCommand(a, flags),
 		newInvoicesCommand(a, flags), newOverdueCommand(a, flags), newResumeCommand(a, flags),
 	)

@@ -46,7 +46,7 @@ func newStatusCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				text := ""
 				rows := [][]string{{"MONTH", "CLOSED", "BY", "ACCOUNTS", "INVOICES"}}
 				for _, m := range status.Months {
-					rows = append(rows, []string{m.Month, m.ClosedAt, cmp.Or(m.By, "(automatic)"), fmt.Sprint(m.Accounts), fmt.Sprint(m.Invoices)})
+					rows = append(rows, []string{m.Month, m.ClosedAt, cmp.Or(m.By, "(automatic)"), fmt.Sprint(m.Accounts), fmt.Sprint(max(m.Documents, m.Invoices))})
 				}
 				if len(rows) > 1 {
 					text = strings.TrimRight(cli.FormatTable(rows), "\n") + "\n"
@@ -70,13 +70,13 @@ func statusText(status *invoice.BillingStatus) string {
 
 func newCloseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	var month, reason string
-	var isDryRun, isLongAgo bool
+	var isDryRun, isLongAgo, isEarlierElsewhere bool
 	cmd := &cobra.Command{
 		Use:   "close --month MONTH",
 		Short: "Close a month and issue its invoices",
 		Long: `Fixes a month for good, records each account's balance, and issues an invoice for each account with charges.
-Months end in the time zone of the settings, and are closed in order. What was charged before the first closed
-month is on no invoice. Look at the totals with --dry-run first, because a closing cannot be undone.
+Months end in the time zone of the settings, and are closed in order, beginning with the ledger's first month.
+Look at the totals with --dry-run first, because a closing cannot be undone.
 
 The cluster does the work in small steps, and goes on if this command is interrupted. Run it again to go on waiting.`,
 		Example: "  cadastre billing close --month 2027-03 --dry-run\n  cadastre billing close --month 2027-03",
@@ -89,11 +89,11 @@ The cluster does the work in small steps, and goes on if this command is interru
 				ctx, cancel := context.WithTimeout(ctx, maxCloseWait)
 				defer cancel()
 				if isDryRun {
-					return showDryRun(ctx, a, client, month)
+					return showDryRun(ctx, a, client, month, isEarlierElsewhere)
 				}
 				status, err := readStatus(ctx, client)
 				if err == nil && status.Closing != month {
-					closing := &fsmpb.BillingClose{Month: month, LongAgo: isLongAgo}
+					closing := &fsmpb.BillingClose{Month: month, LongAgo: isLongAgo, EarlierInvoicedElsewhere: isEarlierElsewhere}
 					_, err = client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_BillingClose{BillingClose: closing}})
 				}
 				if err != nil {
@@ -105,21 +105,23 @@ The cluster does the work in small steps, and goes on if this command is interru
 	}
 	cmd.Flags().StringVar(&month, "month", "", "such as 2027-03")
 	cmd.Flags().BoolVar(&isDryRun, "dry-run", false, "show the totals that the closing would give, and change nothing")
-	cmd.Flags().BoolVar(&isLongAgo, "long-ago", false, "confirm a first month after which three or more have ended")
+	cmd.Flags().BoolVar(&isLongAgo, "long-ago", false, "confirm a first month after which three or more have ended; needed only below feature level 12")
+	cmd.Flags().BoolVar(&isEarlierElsewhere, "earlier-invoiced-elsewhere", false, "begin with this month, because another system has invoiced the sales before it")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the audit log")
 	return cmd
 }
 
-func showDryRun(ctx context.Context, a *cli.App, client *cli.Client, month string) error {
-	t, err := read[*invoice.MonthTotals](ctx, client, &clusterpb.BillingRequest{What: invoice.WhatDryRun, Month: month})
+func showDryRun(ctx context.Context, a *cli.App, client *cli.Client, month string, isEarlierElsewhere bool) error {
+	request := &clusterpb.BillingRequest{What: invoice.WhatDryRun, Month: month, EarlierInvoicedElsewhere: isEarlierElsewhere}
+	t, err := read[*invoice.MonthTotals](ctx, client, request)
 	if err != nil {
 		return err
 	}
 	lines := []string{fmt.Sprintf("%s%s is from %s until %s.", totalsTable(t), month, t.From, t.Until)}
 	if len(t.Totals) > 0 {
-		lines = append(lines, fmt.Sprintf("Accounts to close: %d. Invoices and credit notes to issue: %d.", t.Accounts, t.Invoices))
+		lines = append(lines, fmt.Sprintf("Accounts to close: %d. Invoices and credit notes to issue: %d.%s", t.Accounts, t.Invoices, otherDocuments(t.Documents, t.Invoices)))
 	}
-	return a.PrintResult(t, strings.Join(slices.Concat(lines, t.Warnings, []string{"This was a dry run: nothing has changed."}), "\n"))
+	return a.PrintResult(t, strings.Join(slices.Concat(lines, t.Notes(), t.Warnings, []string{"This was a dry run: nothing has changed."}), "\n"))
 }
 
 func showClosed(ctx context.Context, a *cli.App, client *cli.Client, m *invoice.ClosedMonth) error {
@@ -131,11 +133,21 @@ func showClosed(ctx context.Context, a *cli.App, client *cli.Client, m *invoice.
 		}
 	}
 	closed := fmt.Sprintf("%sClosed %s. Accounts: %d. Invoices and credit notes: %d issued by the closing.", totalsTable(t), m.Month, m.Accounts, m.Invoices)
+	closed += otherDocuments(m.Documents, m.Invoices)
 	return a.PrintResult(struct {
 		*invoice.ClosedMonth
-		Totals   []invoice.CurrencyTotals `json:"totals"`
-		Warnings []string                 `json:"warnings,omitempty"`
-	}{m, t.Totals, t.Warnings}, strings.Join(append([]string{closed}, t.Warnings...), "\n"))
+		Totals     []invoice.CurrencyTotals `json:"totals"`
+		Statements []invoice.StatementReach `json:"statements,omitempty"`
+		Warnings   []string                 `json:"warnings,omitempty"`
+	}{m, t.Totals, t.Statements, t.Warnings}, strings.Join(slices.Concat([]string{closed}, t.Notes(), t.Warnings), "\n"))
+}
+
+// otherDocuments returns a sentence to append if the month has more documents than its closing issues.
+func otherDocuments(all, ofClosing uint32) string {
+	if all <= ofClosing {
+		return ""
+	}
+	return fmt.Sprintf(" With those of direct customers and corrections, the month has %d.", all)
 }
 
 // totalsTable formats the totals of a month as a table that ends with a line break. It returns ""
@@ -172,9 +184,10 @@ func newExportCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "export",
 		Short: "Print a closed month as CSV for an accounting system",
-		Long: `Prints one of six files. All amounts are without tax unless their column says otherwise.
+		Long: `Prints one of seven files. All amounts are without tax unless their column says otherwise.
 
   lines     quantity, unit price and sum by registrar, TLD, operation, term and price class, with refunds apart
+  gifts     the same for gifts to direct customers, which lines and revenue leave out
   tax       net amount and tax for each document and rate
   balances  each account's opening balance, payments, charges, tax and closing balance
   revenue   the month's charges, spread over the months of service that they pay for
@@ -204,7 +217,7 @@ func newExportCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&request.Month, "month", "", "such as 2027-03 (default: the last closed month)")
-	cmd.Flags().StringVar(&request.What, "what", "lines", "lines, balances, revenue, rows, tax or direct")
+	cmd.Flags().StringVar(&request.What, "what", "lines", "lines, balances, revenue, rows, tax, direct or gifts")
 	cmd.Flags().StringVar(&request.RegistrarId, "registrar", "", "only this registrar")
 	return cmd
 }

@@ -38,7 +38,8 @@ const reportShowHelp = `Prints a report: exactly the bytes that "report send" de
 
 transactions (--tld) has a line for each registrar and follows from the history:
   - Registrations, renewals and transfers count when their grace period ends, unless they were
-    undone before. A transfer ends the periods that it does not undo.
+    undone before. A transfer ends the periods that it does not undo. What a direct customer has
+    paid for has no grace period, and counts at once.
   - A deletion counts at the purge, a restore at its request, restored-noreport when the report
     is overdue. The year that a restore adds is a renewal.
   - Imports without a charge and transfers by staff show in total-domains alone.

@@ -11,7 +11,7 @@ import (
 
 // otherLists are the commands that print a list under another name than "list".
 var otherLists = []string{
-	"billing invoices", "billing overdue", "billing payments", "billing requests",
+	"billing invoices", "billing overdue", "billing payments", "billing requests", "billing year",
 	"cluster members", "contact erasures", "domain count", "host users", "import status",
 	"launch applications", "operator revoked", "plan show", "token auctions", "zone health",
 }
