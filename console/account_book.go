@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/registry/money"
 	"cadastre/store"
@@ -106,15 +107,21 @@ func accountOpen(req *request, r *registry.Registrar) (*change, error) {
 }
 
 func accountBook(req *request, r *registry.Registrar) (*change, error) {
+	h := accountHead(r, "Book a fee or a credit", "It is a line of the month's invoice, unless it corrects an invoice.")
+	reader := "The registrar"
+	if req.value("invoice") != "" {
+		h = accountHead(r, "Issue a credit note", "It corrects the invoice, and gives back the tax on its amount too.")
+		reader = "The buyer"
+	}
 	return &change{
-		Head: accountHead(r, "Book a fee or a credit", "It is a line of the month's invoice, unless it corrects an invoice."), Back: accountPath(r),
+		Head: h, Back: accountPath(r),
 		Fields: currencyFields(r,
 			field{Name: "kind", Label: "What", Kind: fieldSelect, Options: []option{{billing.BookFee, "Fee"}, {billing.BookCredit, "Credit"}}},
 			field{
 				Name: "amount", Label: "Amount without tax",
 				Hint: "In " + r.Currency + ", or in the currency of the invoice. Empty credits all that is left of the invoice.",
 			},
-			field{Name: "text", Label: "What it is for", Hint: "The registrar sees this. Put no personal data here.", Required: true},
+			field{Name: "text", Label: "What it is for", Hint: reader + " sees this. Put no personal data here.", Required: true},
 			field{Name: "invoice", Label: "Invoice to correct", Hint: "With a number, a credit note is issued at once.", Mono: true},
 			field{Name: "reference", Label: "Reference", Hint: "Optional. A reference is booked only once, ever."},
 		),
@@ -126,10 +133,8 @@ func accountBook(req *request, r *registry.Registrar) (*change, error) {
 			if book.GetKind() != billing.BookFee && book.GetKind() != billing.BookCredit {
 				return nil, invalid("kind", "Choose a fee or a credit")
 			}
-			subject := keyText(book.GetKind())
 			line := []string{"billing", book.GetKind(), string(r.ID)}
 			if book.GetInvoice() != "" {
-				subject = "Credit note for " + book.GetInvoice()
 				line = append(line, "--invoice", book.GetInvoice())
 				if err := req.completeCreditNote(book); err != nil {
 					return nil, err
@@ -140,8 +145,12 @@ func accountBook(req *request, r *registry.Registrar) (*change, error) {
 					return nil, cmp.Or(err, invalid("amount", "The amount is above zero"))
 				}
 			}
-			return bookingPlan(book, subject,
+			p, err := bookingPlan(book, keyText(book.GetKind()),
 				append(line, "--amount", registry.FormatAmount(book.GetAmountMinor(), book.GetCurrency()), "--currency", book.GetCurrency()))
+			if err == nil && book.GetInvoice() != "" {
+				err = req.showCreditNote(p, book)
+			}
+			return p, err
 		},
 	}, nil
 }
@@ -154,6 +163,32 @@ func (req *request) completeCreditNote(book *fsmpb.BillingBook) error {
 			book.Currency, book.AmountMinor = i.Currency, tx.Returnable(i).Minor()
 		}
 		return err
+	})
+}
+
+// showCreditNote has the plan of a booking show the credit note that it will issue.
+func (req *request) showCreditNote(p *plan, book *fsmpb.BillingBook) error {
+	return req.readVisible(func(v *visible.View) error {
+		note, customer, err := v.CreditNoteOf(book)
+		if err != nil {
+			return err
+		}
+		total := formatMoney(note.Gross().Neg(), note.Currency)
+		buyer := string(note.Registrar)
+		if customer != 0 {
+			buyer = fmt.Sprint("customer ", customer)
+			p.Notes = []string{"The customer is mailed the credit note. What they have paid for it is then to be paid back."}
+			p.Next = customerAddress(customer)
+		}
+		p.Button = "Issue a credit note for " + total
+		p.Done = "Issued a credit note for " + total + "."
+		p.Rows = []difference{
+			{Subject: "Credit note to " + buyer + " for " + note.Corrects, After: book.GetText()},
+			{Subject: "Without tax", After: formatMoney(note.Net.Neg(), note.Currency)},
+			{Subject: "Tax", After: formatMoney(note.TaxAmount.Neg(), note.Currency)},
+			{Subject: "Total", After: total},
+		}
+		return nil
 	})
 }
 
@@ -202,6 +237,14 @@ func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 				book.DiffersFromRow = differsFrom
 				line = append(line, more...)
 				p, err = bookingPlan(book, "Reversal of the "+strings.ToLower(what)+" of "+req.zone.minute(row.At), line)
+				amount := formatMoney(row.Amount, row.Currency)
+				p.Button = "Take back " + amount
+				p.Done = "Took back " + amount + "."
+				if request, found := tx.PaymentRequest(row.Request); found && request.CustomerNumber != 0 {
+					p.Rows[0].Subject += " for " + request.Reference
+					p.Notes = []string{"What the money has bought stays. The customer owes it until you book the right amount."}
+					p.Next = customerAddress(request.CustomerNumber)
+				}
 				return err
 			})
 			return p, err

@@ -32,6 +32,8 @@ func billingRoutes() []route {
 	return []route{
 		{Path: "/billing", Access: staff, List: listClosedMonths},
 		{Path: "/billing/export", Access: calls.AccessTo(clusterpb.Admin_Billing_FullMethodName).ForStaff(), Page: downloadExport},
+		{Path: yearPath, Access: calls.AccessTo(clusterpb.Admin_Billing_FullMethodName).ForStaff(), Page: showYear},
+		{Path: yearFilePath, Access: calls.AccessTo(clusterpb.Admin_Billing_FullMethodName).ForStaff(), Page: downloadYear},
 		{Path: "/billing/invoices", Access: staff, List: listAllInvoices},
 		{Path: "/billing/unpaid", Access: staff, List: listUnpaid},
 		{Path: "/billing/incomplete", Access: staff, List: listIncomplete},
@@ -50,7 +52,7 @@ func billingRoutes() []route {
 // countBillingWaits returns 1 while a month's closing, or the invoicing after a restore, waits for
 // a bookkeeper, and otherwise 0.
 func countBillingWaits(_ *request, tx *store.ReadTx) int {
-	if books := tx.Books(); books.AwaitsResume() || (books.Closing != nil && books.Closing.WaitsFor != "") {
+	if books := tx.Books(); books.AwaitsResume() || invoice.IsClosingWaiting(tx) {
 		return 1
 	}
 	return 0
@@ -75,11 +77,12 @@ func listClosedMonths(req *request) (*list, error) {
 	l := &list{
 		Head: head{Title: "Billing", Subtitle: status.Summary, Actions: []link{
 			{Text: "Bank payments", URL: paymentsPath}, {Text: "Payment requests", URL: paymentRequestsPath}, {Text: "Revenue", URL: "/billing/revenue"},
+			{Text: "The year", URL: yearPath},
 			{Text: "Invoices", URL: "/billing/invoices"}, {Text: "Overdue", URL: "/billing/unpaid"}, {Text: "Settings", URL: "/billing/settings"}, next,
 		}},
 		Columns: []column{
 			{Name: "month", Label: "Month"}, {Name: "closed_at", Label: "Closed"}, {Name: "by", Label: "By"}, {Name: "invoices", Label: "Invoices", Right: true},
-			{Label: "Lines"}, {Label: "Balances"}, {Label: "Revenue"}, {Label: "Rows"}, {Label: "Tax"}, {Label: "Direct sales"},
+			{Label: "Lines"}, {Label: "Balances"}, {Label: "Revenue"}, {Label: "Rows"}, {Label: "Tax"}, {Label: "Direct sales"}, {Label: "Gifts"},
 		},
 		NewestFirst: true, Empty: "No month is closed yet.",
 	}
@@ -89,7 +92,7 @@ func listClosedMonths(req *request) (*list, error) {
 	for _, m := range slices.Backward(status.Months) {
 		cells := []cell{
 			{Text: m.Month, Class: "nw"}, {Text: m.ClosedAt[:len("2027-04-01")], Value: m.ClosedAt, Class: "nw"}, {Text: cmp.Or(m.By, "automatically")},
-			{Text: formatCount(m.Invoices), Value: fmt.Sprint(m.Invoices), URL: withQuery("/billing/invoices", "month", m.Month)},
+			{Text: formatCount(m.Documents), Value: fmt.Sprint(m.Documents), URL: withQuery("/billing/invoices", "month", m.Month)},
 		}
 		for _, what := range invoice.Exports() {
 			cells = append(cells, cell{Text: what + ".csv", URL: withQuery("/billing/export", "month", m.Month, "what", what)})

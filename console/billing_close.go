@@ -19,8 +19,8 @@ func closeMonth(req *request) (*change, error) {
 	}
 	fields := []field{{Name: "month", Label: "Month", Hint: "YYYY-MM", Value: status.NextMonth, Required: true}}
 	if len(status.Months) == 0 {
-		confirm := option{"yes", "Begin with it even if three or more months have ended since"}
-		fields = append(fields, field{Name: "long_ago", Label: "Long ago", Kind: fieldTicks, Options: []option{confirm}})
+		confirm := option{"yes", "Another system has invoiced the sales before this month"}
+		fields = append(fields, field{Name: "elsewhere", Label: "Earlier months", Kind: fieldTicks, Options: []option{confirm}})
 	}
 	return &change{
 		Head: head{Title: "Close a month", Subtitle: status.Summary, Crumbs: billingCrumbs()}, Back: "/billing", Fields: fields,
@@ -34,14 +34,17 @@ func (req *request) closingPlan(status *invoice.BillingStatus) (*plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	totals, err := req.dryRun(month)
+	isElsewhere := req.value("elsewhere") != ""
+	totals, err := askBilling[invoice.MonthTotals](req,
+		&clusterpb.BillingRequest{What: invoice.WhatDryRun, Month: month.String(), EarlierInvoicedElsewhere: isElsewhere})
 	if err != nil {
 		return nil, err
 	}
-	closing := &fsmpb.BillingClose{Month: month.String(), LongAgo: req.value("long_ago") != ""}
+	// The preview stands for the confirmation that levels up to 11 want for a first month of long ago.
+	closing := &fsmpb.BillingClose{Month: month.String(), LongAgo: len(status.Months) == 0, EarlierInvoicedElsewhere: isElsewhere}
 	line := []string{"billing", "close", "--month", month.String()}
-	if closing.GetLongAgo() {
-		line = append(line, "--long-ago")
+	if isElsewhere {
+		line = append(line, "--earlier-invoiced-elsewhere")
 	}
 	p := &plan{
 		Button: "Close " + month.String(), Done: month.String() + " is being closed.", Dangerous: true, NoReason: true,
@@ -56,17 +59,16 @@ func (req *request) closingPlan(status *invoice.BillingStatus) (*plan, error) {
 		p.Notes = append(p.Notes, fmt.Sprintf("In %s: payments of %s and charges of %s. The invoices are for %s with %s of tax, and ask for %s.",
 			t.Currency, t.Payments, t.Charges, t.Invoiced, t.Tax, t.Due))
 	}
-	if len(status.Months) == 0 {
-		p.Warnings = append(p.Warnings, "This is the first closing. What was charged before this month will be on no invoice.")
-	}
+	p.Notes = append(p.Notes, totals.Notes()...)
 	if count := len(status.Incomplete); count > 0 {
 		p.Warnings = append(p.Warnings, counted(count, "registrar lacks", "registrars lack")+" billing details. The closing waits for those that have charges.")
 	}
 	return p, nil
 }
 
-func (req *request) dryRun(month registry.Month) (*invoice.MonthTotals, error) {
-	stream, err := req.admin.Billing(req.ctx, &clusterpb.BillingRequest{What: invoice.WhatDryRun, Month: month.String()})
+// askBilling sends a Billing request to the admin service, and decodes the JSON answer.
+func askBilling[T any](req *request, in *clusterpb.BillingRequest) (*T, error) {
+	stream, err := req.admin.Billing(req.ctx, in)
 	if err != nil {
 		return nil, err
 	}
@@ -74,6 +76,6 @@ func (req *request) dryRun(month registry.Month) (*invoice.MonthTotals, error) {
 	if err := streams.Each(stream, func(chunk *clusterpb.ReportChunk) bool { content.Write(chunk.GetData()); return true }); err != nil {
 		return nil, err
 	}
-	totals := &invoice.MonthTotals{}
-	return totals, json.Unmarshal(content.Bytes(), totals)
+	answer := new(T)
+	return answer, json.Unmarshal(content.Bytes(), answer)
 }

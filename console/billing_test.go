@@ -33,7 +33,8 @@ func TestStoryBillingInTheConsole(t *testing.T) {
 	own.get(home + "/pay-in").has("USD: 12345")
 
 	s.run(t, "clock", "set", "2027-07-01T00:00:00Z")
-	finance.get("/billing").follow("Close a month").submit(showChanges).has("first closing", "In USD: payments of 21.00 and charges of 100.00").
+	finance.get("/billing").follow("Close a month").has("2027-03 is over").submit(showChanges, "month", "2027-06", "elsewhere", "yes").
+		has("will be on no invoice", "In USD: payments of 21.00 and charges of 100.00").
 		submit("Close 2027-06")
 	eventually(t, "the month is closed", func() bool { return strings.Contains(finance.get("/billing").Text, "2027-07 can be closed") })
 	finance.get("/billing").follow("lines.csv").has("registrar-a,USD,INV-000001,,fee").lacks(`,"=1+1`)
@@ -48,10 +49,10 @@ func TestStoryBillingInTheConsole(t *testing.T) {
 
 	s.run(t, "clock", "set", "2027-08-02T00:00:00Z")
 	finance.get("/billing/unpaid").has("INV-000001", "100.00")
-	finance.get("/billing/invoices").follow("Credit note").submit(showChanges, "text", "In error").submit("Book 100.00 USD").has("21.00 USD")
+	finance.get("/billing/invoices").follow("Credit note").submit(showChanges, "text", "In error").submit("Issue a credit note for 121.00 USD").has("21.00 USD")
 	finance.get("/billing/unpaid").lacks("INV-000001")
 	row, _, _ := strings.Cut(strings.Split(own.get(home+"/ledger.csv?currency=USD&kind=deposit").Body, "\n")[1], ",")
-	finance.get(home+"/reverse").submit(showChanges, "row", row, "text", "Returned").submit("Book 21.00 USD").has("0.00 USD")
+	finance.get(home+"/reverse").submit(showChanges, "row", row, "text", "Returned").submit("Take back 21.00 USD").has("0.00 USD")
 }
 
 func TestStoryBillingOfTwoCurrenciesAndARestoreInTheConsole(t *testing.T) {

@@ -162,6 +162,9 @@ func (p *customerPage) toDoSection() recordSection {
 			add(itemsText(&r)+": "+due+", with the reference "+r.Reference+".",
 				"Book a payment", withQuery(paymentRequestsPath+"/pay", "request", r.Reference, "amount", r.Due))
 		}
+		if fee := r.RestoreFee(); fee != "" && r.State == invoice.RequestUnpaid {
+			add(r.Reference+" includes a restore fee of "+fee+" "+r.Currency+".", "Waive the fee", feeWaiverAddress(r.Reference))
+		}
 		if r.IsPartlyPaid() {
 			add("The customer has paid a part of "+r.Reference+".",
 				"Waive the rest", withQuery(paymentRequestsPath+"/waive", "request", r.Reference, "preview", "1"))
@@ -263,5 +266,12 @@ func (p *recordPage) customerAttributes() []recordAttribute {
 		}
 	}
 	request := p.v.allowedLink(open.Reference, requestAddress(open.Reference))
-	return append(attrs, recordAttribute{Label: "Payment request", Value: phrase{request, {Text: state}}})
+	value := phrase{request, {Text: state}}
+	if fee := open.RestoreFee(); fee != "" && open.State == invoice.RequestUnpaid {
+		value = append(value, link{Text: " The price includes a restore fee of " + fee + " " + open.Currency + ". "})
+		if address := feeWaiverAddress(open.Reference); p.v.may(address) {
+			value = append(value, link{Text: "Waive the fee", URL: address})
+		}
+	}
+	return append(attrs, recordAttribute{Label: "Payment request", Value: value})
 }

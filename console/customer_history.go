@@ -60,7 +60,7 @@ func (p *customerPage) eventsOfRequest(stored *registry.PaymentRequest, r *invoi
 			what += ", " + paid.Reference
 		}
 		amount := paid.Amount + " " + r.Currency
-		events = append(events, customerEvent{day: paid.Day, what: what, amount: amount, reference: reference})
+		events = append(events, customerEvent{day: paid.Day, what: what, amount: amount, reference: reference, action: p.takeBackCell(stored, paid.Row)})
 	}
 	for _, i := range p.v.RequestInvoices(stored) {
 		cells := p.invoiceRow(i, invoice.OpenInvoice{}).Cells
@@ -72,6 +72,20 @@ func (p *customerPage) eventsOfRequest(stored *registry.PaymentRequest, r *invoi
 	}
 	slices.Reverse(events)
 	return events
+}
+
+// takeBackCell links to the form that undoes a payment. One from a statement is unassigned, so
+// that the money waits again. One that staff booked by hand is reversed.
+func (p *customerPage) takeBackCell(r *registry.PaymentRequest, row uint64) cell {
+	stands, bankPayment := p.v.OriginOfPayment(row)
+	address := withQuery(pathTo("registrars", string(r.Registrar), "reverse"), "row", fmt.Sprint(row))
+	if bankPayment != 0 {
+		address = withQuery("/billing/unassign", "key", fmt.Sprint(bankPayment))
+	}
+	if !stands || !p.may(address) {
+		return cell{}
+	}
+	return cell{Text: "Take back", URL: address, Class: "nw"}
 }
 
 func requestAddress(reference string) string {

@@ -218,7 +218,11 @@ func (o *ordering) describe() (*change, error) {
 		if o.fields != nil {
 			o.own = o.fields(o, one)
 		}
-		o.own = append(o.own, o.saleFields()...)
+		sale := o.saleFields()
+		if len(sale) > 0 && o.fee == eppxml.FeeRestore {
+			c.Head.Subtitle = "A direct customer's name is back in the DNS once they have paid, or at once if you make it a gift."
+		}
+		o.own = append(o.own, sale...)
 		c.Fields = append(c.Fields, o.own...)
 		return nil
 	})

@@ -67,8 +67,8 @@ func (o *ordering) planSale(items []*orderItem) (p *plan, err error) {
 				return invalid(f.Name, "A payment request has only the name and its registrant. Leave “"+f.Label+"” empty, and add that once the name is paid")
 			}
 		}
-		p = o.planRequests(items)
-		return nil
+		p, err = o.planRequests(items)
+		return err
 	})
 	return p, err
 }
@@ -85,13 +85,16 @@ func laterFields() []string {
 
 // planRequests returns the plan that creates payment requests for the items. Items with the same
 // holder and currency share a request, up to house.MaxRequestItems names each.
-func (o *ordering) planRequests(items []*orderItem) *plan {
+func (o *ordering) planRequests(items []*orderItem) (*plan, error) {
 	p := &plan{
 		NoReason: true, Next: paymentRequestsPath,
 		Notes: append(o.listNotes,
 			"The customer is mailed a payment request. Once they have paid, this is done and they get an invoice. If their credit covers it, that happens at once."),
 	}
 	var requests []*fsmpb.BillingRequest
+	mayAsk := o.may(paymentRequestsPath + "/new")
+	// The price of a name that is registered may be that of an open request, so it comes from a trial.
+	isTried := mayAsk && o.fee != eppxml.FeeCreate
 	filling := map[[2]string]*fsmpb.BillingRequest{}
 	for _, i := range items {
 		price := o.retailPrice(i)
@@ -108,16 +111,23 @@ func (o *ordering) planRequests(items []*orderItem) *plan {
 			requests = append(requests, filling[payer])
 		}
 		filling[payer].Names = append(filling[payer].Names, i.name)
-		p.Rows = append(p.Rows, difference{Subject: o.action + " " + displayOrderName(i.name), After: formatMoney(price, i.tld.Policy.Currency) + " with tax"})
+		if !isTried {
+			p.Rows = append(p.Rows, difference{Subject: o.action + " " + displayOrderName(i.name), After: formatMoney(price, i.tld.Policy.Currency) + " with tax"})
+		}
 	}
 	if c := o.newContact; c != nil {
 		p.Rows, p.Lines = append(p.Rows, c.changes...), []string{commandLine(append([]string{"house", "create", "contact", c.name}, c.flags...)...)}
 	}
-	if !o.may(paymentRequestsPath + "/new") {
+	if !mayAsk {
 		p.Notes = []string{"Asking for the payment needs the support role for all TLDs, since the customer's account serves them all."}
-		return p
+		return p, nil
 	}
 	for _, r := range requests {
+		if isTried {
+			if err := addAskedPrices(p, o.visibleIn(o.tx), r); err != nil {
+				return nil, err
+			}
+		}
 		p.Lines = append(p.Lines,
 			commandLine(slices.Concat([]string{"billing", "request", fmt.Sprint("--years=", o.years)},
 				flagEach("--registrant", strings.Fields(r.GetRegistrant())), r.GetNames())...))
@@ -131,7 +141,7 @@ func (o *ordering) planRequests(items []*orderItem) *plan {
 			return o.sendWithContact(func() (*outcome, error) { return o.sendPaymentRequests(p) })
 		}
 	}
-	return p
+	return p, nil
 }
 
 // retailPrice returns what a direct customer pays for the item, including tax. If the item has no

@@ -8,6 +8,7 @@ import (
 	"cadastre/query/ledger"
 	"cadastre/registry"
 	"cadastre/registry/idn"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -139,19 +140,27 @@ func (page *overviewPage) addGrowth(growth []ledger.GrowthMonth) {
 	}
 }
 
-// addRevenue plots the revenue in the currency that has the most, and adds a key figure for each
-// currency.
+// addRevenue plots the revenue in the currency that has the most, and adds key figures for the
+// revenue and the gifts in each currency.
 func (page *overviewPage) addRevenue(report *ledger.RevenueReport, now registry.Month) {
-	sums := sumsBy(report.Revenue, func(l ledger.RevenueLine) string { return l.Month + l.Currency })
-	currencies, _ := page.Revenue.addRevenue(report, "", now)
-	for _, c := range currencies {
+	addFigure := func(label, currency string, sums map[string]money.Amount) {
 		amount := func(month registry.Month) string {
-			return strings.TrimSpace(formatMoney(sums[month.String()+c.Value], c.Value))
+			return strings.TrimSpace(formatMoney(sums[month.String()+currency], currency))
 		}
 		page.Figures = append(page.Figures, keyFigure{
-			link{Text: "Revenue this month", URL: withQuery(revenuePath, "currency", c.Value)},
+			link{Text: label, URL: withQuery(revenuePath, "currency", currency)},
 			amount(now), amount(now.Add(-1)) + now.Add(-1).Begin().Format(" in January"),
 		})
+	}
+	byMonth := func(l ledger.RevenueLine) string { return l.Month + l.Currency }
+	revenue := sumsBy(report.Revenue, byMonth)
+	currencies, _ := page.Revenue.addRevenue(report, "", now)
+	for _, c := range currencies {
+		addFigure("Revenue this month", c.Value, revenue)
+	}
+	gifts := slices.DeleteFunc(report.Gifts, func(l ledger.RevenueLine) bool { return l.Month < now.Add(-1).String() })
+	for _, currency := range largestFirst(sumsBy(gifts, func(l ledger.RevenueLine) string { return l.Currency })) {
+		addFigure("Gifts this month", currency, sumsBy(gifts, byMonth))
 	}
 }
 

@@ -135,13 +135,16 @@ func (req *request) requestRow(cursor string, r *invoice.PaymentRequest) row {
 		address := withQuery(paymentRequestsPath+"/waive", "request", r.Reference, "preview", "1")
 		waive = linkCell(req.allowedLink("Waive", address))
 	} else if r.State == invoice.RequestUnpaid && r.RestoreFee() != "" {
-		address := withQuery(paymentRequestsPath+"/waive", "request", r.Reference, "what", "fee", "preview", "1")
-		waive = linkCell(req.allowedLink("Waive the fee", address))
+		waive = linkCell(req.allowedLink("Waive the fee", feeWaiverAddress(r.Reference)))
 	}
 	return row{Cursor: cursor, Cells: []cell{
 		{Text: r.Reference, Class: "m nw"}, customer, {Text: strings.Join(items, ", ")}, state, {Text: r.PayBy, Class: "nw"},
 		{Text: r.Due}, {Text: r.Balance}, {Text: r.Currency}, pay, repay, waive,
 	}}
+}
+
+func feeWaiverAddress(reference string) string {
+	return withQuery(paymentRequestsPath+"/waive", "request", reference, "what", "fee", "preview", "1")
 }
 
 func newPaymentRequest(req *request) (*change, error) {
@@ -175,16 +178,10 @@ func (req *request) planPaymentRequest() (*plan, error) {
 			if err != nil {
 				return invalid("names", typed+" is no domain name")
 			}
-			item, currency, err := v.RetailRenewal(name, c.GetYears())
-			if err != nil {
-				return err
-			}
 			c.Names = append(c.Names, string(name))
-			p.Rows = append(p.Rows,
-				difference{Subject: keyText(string(item.Operation)) + " " + typed, After: formatMoney(money.Of(item.GrossMinor), currency) + " with tax"})
 		}
 		p.Lines = []string{commandLine(append([]string{"billing", "request", fmt.Sprint("--years=", c.GetYears())}, c.GetNames()...)...)}
-		return nil
+		return addAskedPrices(p, v, c)
 	})
 }
 
@@ -237,7 +234,7 @@ func (req *request) planRequestBooking(verb string) (*plan, error) {
 	}
 	amount := formatMoney(money.Of(book.GetAmountMinor()), r.Currency)
 	return &plan{
-		Button: "Book " + amount, Dangerous: true,
+		Button: "Book " + amount, Dangerous: true, Warnings: excessWarnings(r, money.Of(book.GetAmountMinor())),
 		Do: func() (*outcome, error) {
 			result, err := req.execute(command)
 			if number := result.GetWaitingPayment(); number != 0 {

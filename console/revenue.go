@@ -28,6 +28,8 @@ type revenuePage struct {
 	Currency        string
 	Months, Renewal *columnPlot
 	Shares          []revenueShares
+	// Gifts has no rows if nothing was given away.
+	Gifts table
 }
 
 // columnPlot is a chart with one column for each month.
@@ -85,15 +87,26 @@ func showRevenue(req *request) (err error) {
 	}
 	if tld := req.value("tld"); tld != "" {
 		report.Revenue = slices.DeleteFunc(report.Revenue, func(l ledger.RevenueLine) bool { return l.TLD != tld })
+		report.Gifts = slices.DeleteFunc(report.Gifts, func(l ledger.RevenueLine) bool { return l.TLD != tld })
 		report.Renewals = slices.DeleteFunc(report.Renewals, func(l ledger.RenewalLine) bool { return l.TLD != tld })
 	}
-	page := &revenuePage{Renewal: plotRenewals(report, now)}
+	page := &revenuePage{Renewal: plotRenewals(report, now), Gifts: giftsTable(report.Gifts)}
 	currencies, subtitle := page.addRevenue(report, req.value("currency"), now)
 	page.Filters = req.filled([]field{
 		{Name: "tld", Label: "TLD", Kind: fieldSelect, Options: tlds}, {Name: "currency", Label: "Currency", Kind: fieldSelect, Options: currencies},
 		{Name: "month", Label: "Twelve months up to", Hint: last.String()},
 	})
-	return req.render("revenue.html", head{Title: "Revenue", Subtitle: subtitle, Crumbs: billingCrumbs()}, page)
+	h := head{Title: "Revenue", Subtitle: subtitle, Crumbs: billingCrumbs(), Actions: []link{{Text: "The year", URL: withQuery(yearPath, "month", last.String())}}}
+	return req.render("revenue.html", h, page)
+}
+
+func giftsTable(gifts []ledger.RevenueLine) table {
+	t := table{Label: "Gifts", Columns: []column{{Label: "Month"}, {Label: "TLD"}, {Label: "Operation"}, {Label: "Amount", Right: true}}}
+	for _, l := range gifts {
+		amount := cell{Text: formatMoney(money.Of(l.Minor), l.Currency)}
+		t.Rows = append(t.Rows, row{Cells: []cell{{Text: l.Month}, {Text: idn.Display(l.TLD)}, {Text: l.Operation}, amount}})
+	}
+	return t
 }
 
 // addRevenue plots the revenue in one currency: the wanted currency if there is revenue in it, and
@@ -102,7 +115,7 @@ func showRevenue(req *request) (err error) {
 func (page *revenuePage) addRevenue(report *ledger.RevenueReport, wanted string, now registry.Month) (currencies []option, summary string) {
 	totals := sumsBy(report.Revenue, func(l ledger.RevenueLine) string { return l.Currency })
 	if len(totals) == 0 {
-		return []option{{"", "None"}}, "Nothing was charged in these twelve months."
+		return []option{{"", "None"}}, "There is no revenue in these twelve months."
 	}
 	for _, currency := range largestFirst(totals) {
 		currencies = append(currencies, option{currency, currency})
@@ -125,7 +138,7 @@ func (page *revenuePage) addRevenue(report *ledger.RevenueReport, wanted string,
 			row{Cells: []cell{{Text: l.Month}, {Text: idn.Display(l.TLD)}, {Text: l.Operation}, priceCell(money.Of(l.Minor), l.Currency)}})
 	}
 	page.Shares = []revenueShares{
-		sharesOf("By TLD", page.Currency, sumsBy(lines, func(l ledger.RevenueLine) string { return cmp.Or(idn.Display(l.TLD), "fees and credits") })),
+		sharesOf("By TLD", page.Currency, sumsBy(lines, func(l ledger.RevenueLine) string { return cmp.Or(idn.Display(l.TLD), ledger.WithoutTLD) })),
 		sharesOf("By operation", page.Currency, sumsBy(lines, func(l ledger.RevenueLine) string { return l.Operation })),
 	}
 	return currencies, fmt.Sprintf("%s from %s to %s, without tax and less refunds.", formatMoney(totals[page.Currency], page.Currency), report.Months[0],

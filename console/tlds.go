@@ -235,6 +235,10 @@ func upcomingTLDEvents(tld *registry.TLD, now time.Time) (coming []clusterEvent)
 		coming = append(coming, clusterEvent{At: c.From, Text: fmt.Sprintf("A year of %s names costs %s, a renewal %s.",
 			cmp.Or(c.Class, "usual"), formatAmount(money.Of(c.CreatePriceMinor), tld.Policy.Currency), formatAmount(money.Of(c.RenewPriceMinor), tld.Policy.Currency))})
 	}
+	for _, c := range tld.Policy.DirectPriceChanges {
+		coming = append(coming, clusterEvent{At: c.From, Text: fmt.Sprintf("A year costs direct customers %s, a renewal %s.",
+			formatAmount(money.Of(c.CreatePriceMinor), tld.Policy.Currency), formatAmount(money.Of(c.RenewPriceMinor), tld.Policy.Currency))})
+	}
 	for _, p := range tld.Policy.LaunchPhases {
 		coming = append(coming, clusterEvent{At: p.StartsAt, Text: "The phase " + p.String() + " begins."},
 			clusterEvent{At: p.EndsAt, Text: "The phase " + p.String() + " ends."})
