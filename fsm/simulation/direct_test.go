@@ -59,11 +59,11 @@ func changeDirect(g *dice, p *registry.TLDPolicy) {
 	}
 	p.ExpiryNoticeDays, p.ExpiryGraceDays = []uint32{30, 7}, max(p.ExpiryGraceDays, 10)
 	p.DirectCreatePriceMinor, p.DirectRenewPriceMinor, p.DirectRestorePriceMinor = pick(g, 0, g.fine(1999)), pick(g, 0, g.fine(1501)), pick(g, 0, g.fine(3000))
+	p.DirectPaymentLink, p.DirectInvoiceYears = pick(g, "", "https://pay.invalid/{reference}"), pick[uint32](g, 0, 1)
 	p.DirectPriceChanges = nil
-	if g.level == registry.MaxFeatureLevel && g.now.Day()%3 == 0 {
+	if g.level == registry.MaxFeatureLevel && p.DirectInvoiceYears == 1 {
 		p.DirectPriceChanges = []registry.DirectPriceChange{{From: g.now.AddDate(0, 0, 20), CreatePriceMinor: 2500, RenewPriceMinor: 1800}}
 	}
-	p.DirectPaymentLink, p.DirectInvoiceYears = pick(g, "", "https://pay.invalid/{reference}"), pick[uint32](g, 0, 1)
 }
 
 // billingRequest first sets up what billing customers needs, since chance would seldom do all of it.

@@ -55,9 +55,12 @@ func (w *World) CloseMonth() {
 	w.Close(month)
 }
 
-// Close closes the month, and ticks until that is done.
+// Close closes the month, and ticks until that is done. If it is the first, any sales before it
+// count as invoiced elsewhere.
 func (w *World) Close(month registry.Month) {
-	w.Do("operator", "billing_close", `"month": %q`, month)
+	skipsSales := false
+	w.View(func(tx *store.ReadTx) { skipsSales = tx.SkipsSales(new(tx.Books()), month) })
+	w.Do("operator", "billing_close", `"month": %q, "earlier_invoiced_elsewhere": %t`, month, skipsSales)
 	for more := true; more; {
 		more = w.Do("system", "tick", "").GetMoreDue()
 	}

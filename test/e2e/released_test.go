@@ -145,6 +145,7 @@ func printedTypes() map[string]reflect.Type {
 		"billing revenue ":             reflect.TypeFor[ledger.RevenueReport](),
 		"billing settings ":            reflect.TypeFor[invoice.BillingSettings](),
 		"billing status ":              reflect.TypeFor[invoice.BillingStatus](),
+		"billing year ":                reflect.TypeFor[ledger.YearReport](),
 		"periods status ":              reflect.TypeFor[holds.HeldPeriods](),
 		"periods resume ":              reflect.TypeFor[nodecmd.HoldEndDocument](),
 		"case open left_out[].":        reflect.TypeFor[jsondoc.LeftOut](),
