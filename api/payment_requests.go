@@ -24,6 +24,9 @@ func paymentRequestRoutes() []route {
 		handle("POST "+one+"/repayments", "repayRequest", "Record that a direct customer got money back", books, repayRequest).created(),
 		handle("POST "+one+"/waive", "waiveShortfall", "Sell the names of a request for what its customer has paid",
 			calls.AccessToSend(&fsmpb.BillingWaive{}), waiveShortfall),
+		handle("POST "+one+"/cancel", "cancelOrder", "Cancel an unpaid order of a direct customer",
+			calls.AccessToSend(&fsmpb.BillingCancel{}), cancelOrder).
+			explained("A request that the registry has made because a name is due cannot be cancelled."),
 		handle("POST /v1/billing/release", "releaseUnpaidNames", "Let names leave redemption although the books are behind",
 			calls.AccessToSend(&fsmpb.BillingRelease{}), releaseUnpaidNames).explained("This cannot be undone."),
 		handle("GET /v1/customers/{number}", "getCustomer", "Show a direct customer with their contacts and account", staff, getCustomer),
@@ -131,6 +134,15 @@ func waiveShortfall(c *call, in *waiveShortfallInput) (*Outcome, error) {
 		return nil, err
 	}
 	return c.execute(in.Reason, command)
+}
+
+type cancelOrderInput struct {
+	paymentRequestPath
+	Reason string `json:"reason,omitempty"`
+}
+
+func cancelOrder(c *call, in *cancelOrderInput) (*Outcome, error) {
+	return c.execute(in.Reason, invoice.Cancellation(in.Request))
 }
 
 type releaseUnpaidNamesInput struct {

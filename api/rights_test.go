@@ -99,6 +99,7 @@ func rightsOfBank() []right {
 		{"POST /v1/bank-payments/1/divide", `{"shares": [{"to": "registrar-a", "amount": "1"}]}`, "/billing/divide", ""},
 		{"POST /v1/bank-payments/1/unassign", `{}`, "/billing/unassign", ""},
 		{"POST /v1/payment-requests/RF00/waive", `{"amount": "1", "reason": "why"}`, "/billing/requests/waive", ""},
+		{"POST /v1/payment-requests/RF112762441082704374/cancel", `{}`, "billing cancel RF112762441082704374", ""},
 		{"POST /v1/billing/release", `{"names": ["none.example"], "reason": "why"}`, "/billing/requests/release", ""},
 		{"GET /v1/payment-requests", "", "billing requests", ""},
 		{"POST /v1/payment-requests", `{"names": ["meadow.example"]}`, "billing request meadow.example", ""},

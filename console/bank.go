@@ -209,10 +209,15 @@ func paymentText(p *invoice.BankPayment) string {
 	return fmt.Sprintf("%s, %s %s, %s", p.Day, groupDigits(p.Amount), p.Currency, cmp.Or(p.Payer, p.Reference))
 }
 
-func decisionDifference(p *invoice.BankPayment, registrar string) difference {
+func decisionDifference(v *visible.View, p *invoice.BankPayment, registrar string) difference {
 	d := difference{Subject: paymentText(p), Before: upperFirst(p.Outcome()), After: "Dismissed"}
 	if registrar != "" {
 		d.After = "Booked to " + registrar
+	}
+	if part, isLimited := v.ReturnedPart(p.Number, registrar); isLimited && part.IsZero() {
+		d.Problem = "The customer has nothing of the payment that this returns: dismiss it"
+	} else if isLimited {
+		d.After = formatMoney(part, p.Currency) + " booked to " + registrar + ", who got no more of the payment. The rest waits"
 	}
 	return d
 }
@@ -238,7 +243,7 @@ func bankEffects(tx *store.ReadTx, v *visible.View, body any) []difference {
 			return divisionDifferences(v, p, c.GetShares())
 		default:
 			p.SimilarRows = v.SimilarRows(p.Number, registry.RegistrarID(c.GetRegistrar()))
-			return []difference{decisionDifference(p, c.GetRegistrar())}
+			return []difference{decisionDifference(v, p, c.GetRegistrar())}
 		}
 	}
 	return nil
@@ -321,8 +326,9 @@ func (req *request) planDecisions(verb, registrar string) (*plan, error) {
 				payment.SimilarRows, differsFrom = rows, slices.Max(rows)
 				line = append(line, fmt.Sprint("--differs-from=", differsFrom))
 			}
-			d := decisionDifference(payment, registrar)
+			d := decisionDifference(v, payment, registrar)
 			switch {
+			case d.Problem != "":
 			case payment.State == string(store.BankBooked) || (registrar == "" && payment.State == string(store.BankDismissed)):
 				d.Problem = "It is already " + payment.Outcome()
 			case registrar != "" && len(payment.Proposed) > 0:

@@ -165,6 +165,9 @@ func (p *customerPage) toDoSection() recordSection {
 		if fee := r.RestoreFee(); fee != "" && r.State == invoice.RequestUnpaid {
 			add(r.Reference+" includes a restore fee of "+fee+" "+r.Currency+".", "Waive the fee", feeWaiverAddress(r.Reference))
 		}
+		if r.CanCancel {
+			add("If "+r.Reference+" was ordered by mistake, cancel it.", "Cancel the order", cancellationAddress(r.Reference))
+		}
 		if r.IsPartlyPaid() {
 			add("The customer has paid a part of "+r.Reference+".",
 				"Waive the rest", withQuery(paymentRequestsPath+"/waive", "request", r.Reference, "preview", "1"))

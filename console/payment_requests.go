@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -25,6 +26,7 @@ func paymentRequestRoutes() []route {
 	return []route{
 		{Path: paymentRequestsPath, Access: staff, List: listPaymentRequests},
 		{Path: paymentRequestsPath + "/new", Access: calls.AccessToSend(&fsmpb.BillingRequest{}), Change: newPaymentRequest},
+		{Path: cancelOrderPath, Access: calls.AccessToSend(&fsmpb.BillingCancel{}), Change: cancelOrder},
 		{Path: paymentRequestsPath + "/waive", Access: calls.AccessToSend(&fsmpb.BillingWaive{}), Change: waiveShortfall},
 		{
 			Path: paymentRequestsPath + "/release", Access: calls.AccessToSend(&fsmpb.BillingRelease{}),
@@ -57,7 +59,7 @@ func requestColumns() []column {
 	return []column{
 		{Name: "reference", Label: "Reference"}, {Name: "customer", Label: "Customer"}, {Name: "names", Label: "For"}, {Name: "state", Label: "State"},
 		{Name: "pay_by", Label: "Pay by"}, {Name: "due", Label: "Due", Right: true}, {Name: "balance", Label: "Balance", Right: true},
-		{Name: "currency", Label: "Currency"}, {Label: "Payment"}, {Label: "Repayment"}, {Label: "Shortfall"},
+		{Name: "currency", Label: "Currency"}, {Label: "Payment"}, {Label: "Repayment"}, {Label: "Shortfall"}, {Label: "Order"},
 	}
 }
 
@@ -105,7 +107,7 @@ func itemsText(r *invoice.PaymentRequest) string {
 	for _, i := range r.Items {
 		text := keyText(i.Operation) + " " + displayOrderName(i.Name)
 		if i.State == string(registry.ItemVoid) {
-			text += " (" + strings.TrimSuffix("void: "+i.Refusal, ": ") + ")"
+			text += " (" + strings.TrimSuffix("void: "+cmp.Or(i.Withdrawn, i.Refusal), ": ") + ")"
 		}
 		items = append(items, text)
 	}
@@ -137,9 +139,13 @@ func (req *request) requestRow(cursor string, r *invoice.PaymentRequest) row {
 	} else if r.State == invoice.RequestUnpaid && r.RestoreFee() != "" {
 		waive = linkCell(req.allowedLink("Waive the fee", feeWaiverAddress(r.Reference)))
 	}
+	var cancel cell
+	if r.CanCancel {
+		cancel = linkCell(req.allowedLink("Cancel", cancellationAddress(r.Reference)))
+	}
 	return row{Cursor: cursor, Cells: []cell{
 		{Text: r.Reference, Class: "m nw"}, customer, {Text: strings.Join(items, ", ")}, state, {Text: r.PayBy, Class: "nw"},
-		{Text: r.Due}, {Text: r.Balance}, {Text: r.Currency}, pay, repay, waive,
+		{Text: r.Due}, {Text: r.Balance}, {Text: r.Currency}, pay, repay, waive, cancel,
 	}}
 }
 

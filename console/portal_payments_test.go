@@ -75,6 +75,7 @@ func TestStoryDirectCustomer(t *testing.T) {
 	p.run(t, "clock", "advance", "337d")
 	p.mail(customer, "Please pay 12.10 EUR by 2028-03-16")
 	p.logIn(customer)
+	p.ordersAreCancelled(t)
 	p.click("bakery.example")
 	p.click("Renew")
 	p.sees("renew", "To pay: 12.10 EUR")
@@ -112,6 +113,30 @@ func TestStoryDirectCustomer(t *testing.T) {
 	p.has("bakery.example Available")
 	p.moneyComesAndGoesByHand(t, first)
 	p.run(t, "check")
+}
+
+// ordersAreCancelled has first the customer and then a clerk cancel an order for a name that is due.
+func (p *portalStory) ordersAreCancelled(t *testing.T) {
+	order := func() string {
+		return regexp.MustCompile(`RF\d{18}`).FindString(p.run(t, "billing", "request", "bakery.example", "--years", "3"))
+	}
+	reference := order()
+	p.open("/payments")
+	p.sees("payments-ordered", "To pay: 36.30 EUR", "Your order "+reference+" takes the place of this request")
+	p.open("/payments/" + reference)
+	p.sees("pay-order", "To pay: 36.30 EUR")
+	p.click("Cancel this order")
+	p.has("No longer valid")
+
+	reference = order()
+	clerk := &portalStory{browser: p.site.browser(t, "support"), axe: p.axe}
+	clerk.open("/billing/requests")
+	clerk.sees("staff-orders", reference)
+	clerk.click("Cancel")
+	clerk.sees("staff-cancel", "Renew bakery.example", "36.30 EUR due")
+	p.as(t, "support").get("/billing/customer?number=1").follow("Cancel the order").submit("Cancel the order")
+	wantMatch(t, p.run(t, "billing", "requests", reference), "void: cancelled")
+	p.open("/names")
 }
 
 // selectsByOneClick clicks once on each value of a transfer, and compares what a copy would take.

@@ -138,7 +138,7 @@ func unlinked(t *testing.T, s *site) []string {
 		request + "/approve", request + "/erase",
 		key + "retire", "/cluster/leader", "/tlds/example/release", "/reports/example/deposits", "/reports/example/deposits/send", "/reports/example/months/send",
 		"/login", "/welcome", "/registrars/registrar-a/activate", "/search?q=ns1", "/registrars/registrar-a/access/certificate", "/domains/meadow.example/unlock", "/domains/meadow.example/restore",
-		"/billing/divide", "/billing/unassign", "/billing/requests/waive", "/billing/requests/release", "/billing/without-holder",
+		"/billing/divide", "/billing/unassign", "/billing/requests/waive", "/billing/requests/cancel", "/billing/requests/release", "/billing/without-holder",
 		"/contacts/holder-a/withdraw-verification", "/billing/incomplete", "/billing/assign", "/billing/dismiss", "/billing/resume", "/api-tokens/resume",
 		"/restore", "/periods", "/periods/resume", "/secrets/end?id=transfer-code:meadow.example",
 		"/billing/surplus", "/billing/requests/pay", "/billing/requests/repay", "/billing/customer?contact=holder-a", "/billing/customer/join",

@@ -91,6 +91,7 @@ func operatorAttempts() []attempt {
 		{"billing_decide", "a payment", rightOperator, `{"registrar": "sponsor", "number": 1, "amount_minor": 5}`},
 		{"billing_waive", "an unknown request", rightOperator, `{"payment_request": "RF112762441082704374", "amount_minor": 50}`},
 		{"billing_release", "an unknown name", rightOperator, `{"names": ["none.example"]}`},
+		{"billing_cancel", "an unknown request", rightOperator, `{"payment_request": "RF112762441082704374"}`},
 		{"billing_request", "an unknown name", rightOperator, `{"names": ["none.example"]}`},
 		{"customer_join", "unknown customers", rightOperator, `{"from": 900, "into": 901}`},
 		{"retention_set", "the cluster", rightOperator, `{"history": "7y"}`},

@@ -25,6 +25,7 @@ func listAttempts() []attempt {
 		{"portal_confirm", "an unknown link", rightSystem, `{"id": "K7M2QX9ABC", "secret": "unknown"}`},
 		{"portal_withdraw", "an unknown request", rightSystem, `{"id": "K7M2QX9ABC", "session": "` + noSession + `"}`},
 		{"portal_renew", "no session", rightSystem, `{"request": {"names": ["none.example"]}, "language": "en", "session": "` + noSession + `"}`},
+		{"portal_cancel", "no session", rightSystem, `{"payment_request": "RF112762441082704374", "session": "` + noSession + `"}`},
 		{"applications_dismiss", "an unknown request", rightOperator, `{"ids": ["K7M2QX9ABC"]}`},
 		{"portal_decide", "an unknown request", rightOperator, `{"id": "K7M2QX9ABC", "decision": "APPROVE"}`},
 		{"mail_decide", "all notices", rightOperator, `{}`},

@@ -287,6 +287,7 @@ func everyRightIsUsed(t *testing.T, attempts []attempt, cells [][]string) {
 		"zone_keys_adopt":  true, // in TestKeysAreAdopted
 		// These succeed in the tests of console/portal, with the links of mails.
 		"portal_renew": true, "billing_request": true, "billing_waive": true, "billing_release": true,
+		"portal_cancel": true, "billing_cancel": true,
 		"portal_link": true, "portal_login": true, "portal_verify": true, "portal_request": true, "portal_confirm": true, "portal_withdraw": true, "portal_decide": true,
 
 		"mail_confirm": true, // in the tests of outbox/mail, with the link of a mail

@@ -31,7 +31,7 @@ func dutyOf(a *attempt) registry.PersonRole {
 	support := []string{
 		"domain_server_update", "host_server_update", "contact_server_update", "org_server_update", "domain_server_transfer", "domain_server_delete",
 		"domain_server_set", "case_open", "case_act", "case_close", "domain_lock", "domain_unlock", "note_add", "contact_verify", "contact_erase", "contact_disclose",
-		"text_erase", "plan_add", "plan_start", "undo", "plan_stop", "surge_dismiss", "billing_request",
+		"text_erase", "plan_add", "plan_start", "undo", "plan_stop", "surge_dismiss", "billing_request", "billing_cancel",
 		"abuse_reports_dismiss", "applications_dismiss",
 		"case_release", "domain_server_renew", "domain_server_restore", "contact_verification_request", "abuse_report_add", "abuse_report_decide", "abuse_report_erase", "data_request_add", "data_request_answer", "mail_decide", "portal_decide",
 	}

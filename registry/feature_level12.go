@@ -38,3 +38,20 @@ const (
 	// LevelSellerRules has a Greek seller, and a Dutch one without a bank account, declare EN 16931 alone.
 	LevelSellerRules uint32 = 12
 )
+
+// The orders and payments of direct customers.
+const (
+	// LevelMoneyKeepsName counts a reference with one slip as quoted, and lets a deletion wait for half a
+	// year while a timely payment that covers the name waits for staff.
+	LevelMoneyKeepsName uint32 = 12
+	// LevelSumPaysAll lets the exact sum of a customer's open requests pay their restores too, however it is booked.
+	LevelSumPaysAll uint32 = 12
+	// LevelPaidAsAsked spares the restore fee if a timely payment had the amount that was asked.
+	LevelPaidAsAsked uint32 = 12
+	// LevelReturnOfBooked takes no more from a customer for a returned payment than they got of it.
+	LevelReturnOfBooked uint32 = 12
+	// LevelOneOrder reuses or replaces a customer's open order for a name, and lets an order be cancelled.
+	LevelOneOrder uint32 = 12
+	// LevelRequestsFollowAddress mails the unpaid requests again when their contact gets another e-mail address.
+	LevelRequestsFollowAddress uint32 = 12
+)

@@ -43,6 +43,16 @@ const (
 	ItemVoid ItemState = "void"
 )
 
+// Withdrawal is why an item of an order is void although its name has not changed. The values are stored.
+type Withdrawal string
+
+// The reasons.
+const (
+	// ItemReplaced has given way to a later order. A payment of its price opens it again.
+	ItemReplaced  Withdrawal = "replaced"
+	ItemCancelled Withdrawal = "cancelled"
+)
+
 // Want is how clearly a customer has shown that they want an item. The values are stored.
 type Want uint8
 
@@ -83,7 +93,8 @@ type PaymentItem struct {
 	DaysWaited uint32
 	// Warnings is how often the deadline was moved because the amount was new to the customer.
 	Warnings uint32
-	// PaidOn is the bank's day of the payment that completed the price of a new name.
+	// PaidOn is the bank's day of the payment that completed the price of a new name. For a renewal, it
+	// is that of the first payment of at least LeastAskedMinor.
 	PaidOn time.Time
 	// MissedAt is, for a restore, when the name was deleted because it had expired. It is zero
 	// until that matters.
@@ -95,6 +106,10 @@ type PaymentItem struct {
 	IsReleased bool
 	// RefusedAt is when the rules first refused a restore or a renewal that was paid.
 	RefusedAt time.Time
+	// LeastAskedMinor is, for a renewal, the least that its whole request has asked for while the item
+	// was open. It is 0 if that is not known.
+	LeastAskedMinor int64
+	Withdrawal      Withdrawal
 }
 
 // AwaitsInvoice reports whether the item is sold, and on no invoice yet.

@@ -243,6 +243,8 @@ func paymentItemFields(f *fields, i *registry.PaymentItem) {
 	f.signed(22, &i.WaivedMinor)
 	f.flag(23, &i.IsReleased)
 	f.time(24, &i.RefusedAt)
+	f.signed(35, &i.LeastAskedMinor)
+	text(f, 36, &i.Withdrawal)
 }
 
 func policyDirectFields(f *fields, p *registry.TLDPolicy) {

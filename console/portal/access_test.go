@@ -254,10 +254,10 @@ func TestApplicationsAndSearchesAreLimited(t *testing.T) {
 		}
 		c.post("/apply", person("name", "new.example", "years", "1", "email", address)...).is(status)
 	}
-	for range 4 {
-		w.client().post("/apply", person("name", "new.example", "years", "1", "email", "a0@mail.test")...).is(http.StatusOK)
+	for i := range 4 {
+		w.client().post("/apply", person("name", fmt.Sprintf("new%d.example", i), "years", "1", "email", "a0@mail.test")...).is(http.StatusOK)
 	}
-	w.client().post("/apply", person("name", "new.example", "years", "1", "email", "A0@mail.test")...).is(http.StatusTooManyRequests, "Too many requests are open")
+	w.client().post("/apply", person("name", "last.example", "years", "1", "email", "A0@mail.test")...).is(http.StatusTooManyRequests, "Too many requests are open")
 	w.stopClock()
 	for range 30 {
 		c.get("/?q=a").is(http.StatusOK)

@@ -257,7 +257,7 @@ func confirmApplication(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, err = v.spendRequestLink(nil)
+	result, err := v.spendRequestLink(nil)
 	p := &page{Title: v.text("apply.confirmed"), Sections: []section{{
 		Text:  v.texts("apply.confirmed_text"),
 		Facts: facts(append(v.applicationFacts(r), v.fact("apply.reference", r.ID), v.fact("apply.payment", tld.Policy.PortalPayment))...),
@@ -266,7 +266,7 @@ func confirmApplication(v *visit) (*page, error) {
 		return p, err
 	}
 	return p, cmp.Or(v.server.cfg.Cluster.CatchUp(v.ctx), v.view(func(tx *store.ReadTx) error {
-		if payment, found := tx.PaymentRequest(r.Payment); found {
+		if payment, found := tx.PaymentRequest(cmp.Or(result.GetPaymentRequest(), r.Payment)); found {
 			p.Sections[0] = v.billSection(payment, invoice.BillOf(tx, payment))
 			p.Sections[0].Text = append(v.texts("apply.confirmed_text"), p.Sections[0].Text...)
 		}

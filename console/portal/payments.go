@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/query/invoice/pdf"
 	"cadastre/registry"
@@ -17,7 +18,7 @@ func paymentRoutes() []route {
 	return []route{
 		{Path: "/names/{name}/renew", Access: holder, Show: showRenewal, Submit: renew},
 		{Path: "/payments", Access: loggedIn, Menu: "payments.title", Show: listPayments, Submit: renewSeveral},
-		{Path: "/payments/{reference}", Access: ownRequest, Show: showPayment},
+		{Path: "/payments/{reference}", Access: ownRequest, Show: showPayment, Submit: cancelOrder},
 		{Path: "/payments/{reference}/pdf", Access: ownRequest, Show: downloadDocument},
 	}
 }
@@ -55,6 +56,9 @@ func (v *visit) listedRequest(own invoice.SiteCustomer, p *registry.PaymentReque
 	b := own.Bill(p)
 	listed := item{
 		Title: v.text("invoice.request") + " " + p.Reference, URL: pathTo("payments", p.Reference), Lines: append(v.itemTexts(p, b), v.stateTexts(p, b)...),
+	}
+	if order := own.OrderInPlaceOf(p, b); order != "" {
+		listed.Lines = append(v.itemTexts(p, b), v.text("payments.ordered", "reference", order))
 	}
 	if all := own.Invoices(p); len(all) > 0 {
 		listed.Title = v.documentTitle(all[0].Number, all[0].Corrects)
@@ -138,10 +142,17 @@ func newQRCode(label string, rows [][]bool) *qrCode {
 
 func showPayment(v *visit) (*page, error) {
 	var s section
+	var cancellation []section
 	err := v.viewOwn(func(own invoice.SiteCustomer) error {
 		b := own.Bill(v.payment)
 		file := pathTo("payments", v.payment.Reference, "pdf")
 		s = v.billSection(v.payment, b)
+		if order := own.OrderInPlaceOf(v.payment, b); order != "" {
+			s.Warning = v.text("payments.ordered", "reference", order)
+		}
+		if own.CanCancel(v.payment) {
+			cancellation = []section{{Text: v.texts("payments.cancel_about"), Form: &form{Button: v.text("payments.cancel"), IsHarmful: true}}}
+		}
 		if b.Due.IsPositive() {
 			s.Links = append(s.Links, link{Text: v.text("payments.download"), URL: file})
 		}
@@ -152,7 +163,20 @@ func showPayment(v *visit) (*page, error) {
 		}
 		return nil
 	})
-	return &page{Title: v.text("invoice.request"), Back: &link{Text: v.text("payments.title"), URL: "/payments"}, Sections: []section{s}}, err
+	back := &link{Text: v.text("payments.title"), URL: "/payments"}
+	return &page{Title: v.text("invoice.request"), Back: back, Sections: append([]section{s}, cancellation...)}, err
+}
+
+// cancelOrder leads back to the request's page. So does a second tap, when the order is cancelled already.
+func cancelOrder(v *visit) (*page, error) {
+	back := seeOther(pathTo("payments", v.payment.Reference))
+	if !v.payment.Has(registry.ItemOpen) {
+		return back, nil
+	}
+	_, err := v.propose(&fsmpb.Command{
+		Body: &fsmpb.Command_PortalCancel{PortalCancel: &fsmpb.PortalCancel{PaymentRequest: v.payment.Reference, Session: v.session[:]}},
+	})
+	return back, err
 }
 
 // downloadDocument sends a PDF of the invoice in the parameter "invoice", which must belong to the

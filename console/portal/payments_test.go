@@ -129,3 +129,29 @@ func TestRequestAndInvoiceNameTheSameDays(t *testing.T) {
 		})
 	}
 }
+
+func TestOnlyItsCustomerCancelsAnOrder(t *testing.T) {
+	w := newWorld(t)
+	path := "/payments/" + w.billCustomers("shop.example")["shop.example"]
+	w.as("bert").post(path).is(http.StatusNotFound)
+	c := w.as("holder")
+	c.get(path).is(http.StatusOK, "To pay", "Cancel this order")
+	for range 2 {
+		c.post(path).is(http.StatusSeeOther)
+	}
+	c.get(path).is(http.StatusOK, "No longer valid").lacks("Cancel this order")
+	w.requireConsistent()
+}
+
+func TestDueNamesAreOfferedOnce(t *testing.T) {
+	w := newWorld(t)
+	w.billCustomers()
+	w.Must(`nic domain_create {"name": "second.example", "registrant": "holder"}`)
+	w.pass(w.domain("shop.example").ExpiresAt.Add(-time.Hour).Sub(w.now()))
+	c := w.as("holder")
+	c.get("/payments").is(http.StatusOK, "To pay: 24.20 EUR").lacks("Renew all that are due")
+	standing := c.post("/payments", "names", "shop.example second.example").Header().Get("Location")
+	c.get(standing).is(http.StatusOK).lacks("Cancel this order")
+	w.Must(`staff billing_request {"names": ["shop.example", "second.example"], "years": 3}`)
+	c.get("/payments").is(http.StatusOK, "To pay: 72.60 EUR", "takes the place of this request").lacks("To pay: 24.20 EUR")
+}

@@ -99,7 +99,10 @@ func assign(ctx *core.Context, customers Customers, p *store.BankPayment, c *fsm
 	if err := requireSurplusBooked(ctx.Read(), p, to); err != nil {
 		return err
 	}
-	to.amount = p.Rest()
+	to.amount, err = AssignedPart(ctx.Read(), p, to.payer)
+	if err != nil {
+		return err
+	}
 	if err := requireNoTwin(ctx, p, c.GetDiffersFromRow(), to); err != nil {
 		return err
 	}

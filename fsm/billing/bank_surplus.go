@@ -1,10 +1,8 @@
 package billing
 
 import (
-	"fmt"
 	"slices"
 
-	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/money"
@@ -27,8 +25,31 @@ type OtherRequest struct {
 	Reference string
 	// Due is what the request asks of money that the bank had on the payment's day.
 	Due money.Amount
-	// IsInSum is set if a customer who pays all their requests can be taken to mean this one. A restore is not.
-	IsInSum bool
+	// IsAlternative is set if the request shares a name with a quoted one, so that nobody pays both.
+	IsAlternative bool
+	// IsRestore is set if it has a name that was deleted before the payment's day.
+	IsRestore bool
+}
+
+// PaidBy returns the other requests if a payment of the amount is exactly for all of them, and otherwise nil.
+// A customer may have given up their deleted names, so the sum without the restores counts too.
+func (c Choice) PaidBy(tx *store.ReadTx, amount money.Amount) []OtherRequest {
+	isExact := func(others []OtherRequest) bool {
+		sum := c.Needed
+		for _, other := range others {
+			sum = sum.Plus(other.Due)
+		}
+		return sum == amount
+	}
+	all := slices.DeleteFunc(slices.Clone(c.Others), func(other OtherRequest) bool { return other.IsAlternative })
+	if isExact(all) && tx.FeatureLevel() >= registry.LevelSumPaysAll {
+		return all
+	}
+	withoutRestores := slices.DeleteFunc(all, func(other OtherRequest) bool { return other.IsRestore })
+	if isExact(withoutRestores) {
+		return withoutRestores
+	}
+	return nil
 }
 
 // noteQuotes remembers the requests that a new payment of the file quotes.
@@ -49,25 +70,20 @@ func (im *bankImport) divideSurplus(p *store.BankPayment) store.BankDoubt {
 	}
 	choice := im.customers.ChoiceFor(im.tx, p)
 	surplus := p.Amount.Minus(choice.Needed)
-	others := slices.DeleteFunc(choice.Others, func(other OtherRequest) bool { return im.isQuoted[other.Reference] })
-	if !slices.ContainsFunc(others, func(other OtherRequest) bool { return !surplus.Less(other.Due) }) {
+	choice.Others = slices.DeleteFunc(choice.Others, func(other OtherRequest) bool { return im.isQuoted[other.Reference] })
+	if !slices.ContainsFunc(choice.Others, func(other OtherRequest) bool { return !surplus.Less(other.Due) }) {
 		return ""
 	}
 	if choice.Needed.IsPositive() {
 		p.Shares = []store.BankShare{{PaidFor: p.PaidFor(), Amount: choice.Needed}}
 	}
-	var shares []store.BankShare
-	var sum money.Amount
-	for _, other := range others {
-		if other.IsInSum {
-			shares = append(shares, store.BankShare{PaidFor: registry.RegistrarID(other.Reference), Amount: other.Due})
-			sum = sum.Plus(other.Due)
-		}
-	}
-	if sum != surplus || len(shares) >= maxShares {
+	paid := choice.PaidBy(im.tx, p.Amount)
+	if len(paid) == 0 || len(paid) >= maxShares {
 		return store.DoubtSurplus
 	}
-	p.Shares = append(p.Shares, shares...)
+	for _, other := range paid {
+		p.Shares = append(p.Shares, store.BankShare{PaidFor: registry.RegistrarID(other.Reference), Amount: other.Due})
+	}
 	return ""
 }
 
@@ -80,25 +96,4 @@ func WaitingSurpluses(tx *store.ReadTx, passes func(*store.BankPayment) bool) (p
 		return true
 	})
 	return payments
-}
-
-// IsReturnOf reports whether a debit may take back the whole of a payment, supposing that it is for that payer.
-func IsReturnOf(debit, p *store.BankPayment) bool {
-	return debit.Currency == p.Currency && debit.Amount == p.Amount.Neg() && !debit.Day.Before(p.Day)
-}
-
-// requireSurplusBooked refuses to take a returned payment from a customer who has got only a part of it.
-func requireSurplusBooked(tx *store.ReadTx, debit *store.BankPayment, to part) error {
-	request, found := tx.PaymentRequest(string(to.payer))
-	if !found || !debit.Amount.IsNegative() {
-		return nil
-	}
-	isReturned := func(p *store.BankPayment) bool { return p.Customer == request.CustomerNumber && IsReturnOf(debit, p) }
-	returned := WaitingSurpluses(tx, isReturned)
-	if len(returned) == 0 {
-		return nil
-	}
-	return core.Refuse(registry.CodeStatusProhibits, "payment", fmt.Sprint(debit.Number),
-		"it takes back payment %d, whose surplus the customer has not got; first run: cadastre billing assign %[1]d %s",
-		returned[0].Number, returned[0].Request)
 }

@@ -177,25 +177,26 @@ func TakenBack(tx *store.ReadTx, currency string) (number uint64) {
 	return number
 }
 
-// WaitingFor returns the number of the first waiting payment that quotes the domain name or a request of
-// the customer. It returns 0 if there is no such payment.
-func WaitingFor(tx *store.ReadTx, customer uint64, name registry.DomainName) (number uint64) {
+// WaitingFor returns the waiting payments that quote the domain name or a request of the customer. A reference
+// with one slip counts as quoted.
+func WaitingFor(tx *store.ReadTx, customer uint64, name registry.DomainName) (payments []*store.BankPayment) {
 	// Banks change capitals, drop dots and break lines.
-	plain := func(text string) string {
-		return unicode15.Lower(strings.NewReplacer(" ", "", ".", "", "-", "").Replace(text))
-	}
+	separators := strings.NewReplacer(" ", "", ".", "", "-", "")
+	plain := func(text string) string { return unicode15.Lower(separators.Replace(text)) }
 	asciiName := plain(string(name))
 	unicodeName := plain(idn.Display(string(name)))
 	isTheirs := func(reference string) bool { return isRequestOf(tx, reference, customer, name) }
+	countsSlips := tx.FeatureLevel() >= registry.LevelMoneyKeepsName
 	tx.BankPaymentsAfter(0, true, func(p *store.BankPayment) bool {
 		text := plain(p.Text)
 		quotesName := strings.Contains(text, asciiName) || strings.Contains(text, unicodeName)
-		if quotesName || isTheirs(p.Request) || slices.ContainsFunc(p.Quoted, isTheirs) {
-			number = p.Number
+		quotesRequest := isTheirs(p.Request) || slices.ContainsFunc(p.Quoted, isTheirs)
+		if quotesName || quotesRequest || (countsSlips && slices.ContainsFunc(NearReferences(p), isTheirs)) {
+			payments = append(payments, p)
 		}
-		return number == 0
+		return true
 	})
-	return number
+	return payments
 }
 
 // isRequestOf reports whether a request is to the customer or lists the name.

@@ -141,7 +141,7 @@ func (x MailStep_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use MailStep_Step.Descriptor instead.
 func (MailStep_Step) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{86, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{88, 0}
 }
 
 type PortalDecide_Decision int32
@@ -196,7 +196,7 @@ func (x PortalDecide_Decision) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use PortalDecide_Decision.Descriptor instead.
 func (PortalDecide_Decision) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{99, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{101, 0}
 }
 
 type EscrowStep_Kind int32
@@ -257,7 +257,7 @@ func (x EscrowStep_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use EscrowStep_Kind.Descriptor instead.
 func (EscrowStep_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{127, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{129, 0}
 }
 
 type TmchLoad_Step int32
@@ -313,7 +313,7 @@ func (x TmchLoad_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use TmchLoad_Step.Descriptor instead.
 func (TmchLoad_Step) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{263, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{265, 0}
 }
 
 type LordnStep_Step int32
@@ -375,7 +375,7 @@ func (x LordnStep_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use LordnStep_Step.Descriptor instead.
 func (LordnStep_Step) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{264, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{266, 0}
 }
 
 // Envelope is the content of one Raft log entry.
@@ -777,6 +777,8 @@ type Command struct {
 	//	*Command_BillingRelease
 	//	*Command_BillingRequest
 	//	*Command_PortalRenew
+	//	*Command_BillingCancel
+	//	*Command_PortalCancel
 	//	*Command_CustomerJoin
 	//	*Command_CaseRelease
 	//	*Command_DomainServerRestore
@@ -2263,6 +2265,24 @@ func (x *Command) GetPortalRenew() *PortalRenew {
 	return nil
 }
 
+func (x *Command) GetBillingCancel() *BillingCancel {
+	if x != nil {
+		if x, ok := x.Body.(*Command_BillingCancel); ok {
+			return x.BillingCancel
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetPortalCancel() *PortalCancel {
+	if x != nil {
+		if x, ok := x.Body.(*Command_PortalCancel); ok {
+			return x.PortalCancel
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetCustomerJoin() *CustomerJoin {
 	if x != nil {
 		if x, ok := x.Body.(*Command_CustomerJoin); ok {
@@ -3132,6 +3152,14 @@ type Command_PortalRenew struct {
 	PortalRenew *PortalRenew `protobuf:"bytes,5911,opt,name=portal_renew,json=portalRenew,proto3,oneof"`
 }
 
+type Command_BillingCancel struct {
+	BillingCancel *BillingCancel `protobuf:"bytes,5957,opt,name=billing_cancel,json=billingCancel,proto3,oneof"`
+}
+
+type Command_PortalCancel struct {
+	PortalCancel *PortalCancel `protobuf:"bytes,5958,opt,name=portal_cancel,json=portalCancel,proto3,oneof"`
+}
+
 type Command_CustomerJoin struct {
 	CustomerJoin *CustomerJoin `protobuf:"bytes,5912,opt,name=customer_join,json=customerJoin,proto3,oneof"`
 }
@@ -3549,6 +3577,10 @@ func (*Command_BillingRelease) isCommand_Body() {}
 func (*Command_BillingRequest) isCommand_Body() {}
 
 func (*Command_PortalRenew) isCommand_Body() {}
+
+func (*Command_BillingCancel) isCommand_Body() {}
+
+func (*Command_PortalCancel) isCommand_Body() {}
 
 func (*Command_CustomerJoin) isCommand_Body() {}
 
@@ -6183,6 +6215,104 @@ func (x *PortalRenew) GetLanguage() string {
 	return ""
 }
 
+// BillingCancel ends an unpaid order of a direct customer.
+type BillingCancel struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	PaymentRequest string                 `protobuf:"bytes,1,opt,name=payment_request,json=paymentRequest,proto3" json:"payment_request,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *BillingCancel) Reset() {
+	*x = BillingCancel{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BillingCancel) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BillingCancel) ProtoMessage() {}
+
+func (x *BillingCancel) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BillingCancel.ProtoReflect.Descriptor instead.
+func (*BillingCancel) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{33}
+}
+
+func (x *BillingCancel) GetPaymentRequest() string {
+	if x != nil {
+		return x.PaymentRequest
+	}
+	return ""
+}
+
+// PortalCancel is a BillingCancel that the customer sends on the site.
+type PortalCancel struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	PaymentRequest string                 `protobuf:"bytes,1,opt,name=payment_request,json=paymentRequest,proto3" json:"payment_request,omitempty"`
+	Session        []byte                 `protobuf:"bytes,2,opt,name=session,proto3" json:"session,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *PortalCancel) Reset() {
+	*x = PortalCancel{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PortalCancel) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PortalCancel) ProtoMessage() {}
+
+func (x *PortalCancel) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PortalCancel.ProtoReflect.Descriptor instead.
+func (*PortalCancel) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{34}
+}
+
+func (x *PortalCancel) GetPaymentRequest() string {
+	if x != nil {
+		return x.PaymentRequest
+	}
+	return ""
+}
+
+func (x *PortalCancel) GetSession() []byte {
+	if x != nil {
+		return x.Session
+	}
+	return nil
+}
+
 // BillingResume lets a restored registry issue invoices again.
 type BillingResume struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -6196,7 +6326,7 @@ type BillingResume struct {
 
 func (x *BillingResume) Reset() {
 	*x = BillingResume{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6208,7 +6338,7 @@ func (x *BillingResume) String() string {
 func (*BillingResume) ProtoMessage() {}
 
 func (x *BillingResume) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6221,7 +6351,7 @@ func (x *BillingResume) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BillingResume.ProtoReflect.Descriptor instead.
 func (*BillingResume) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{33}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *BillingResume) GetLastNumber() uint64 {
@@ -6272,7 +6402,7 @@ type RecoveredInvoice struct {
 
 func (x *RecoveredInvoice) Reset() {
 	*x = RecoveredInvoice{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6284,7 +6414,7 @@ func (x *RecoveredInvoice) String() string {
 func (*RecoveredInvoice) ProtoMessage() {}
 
 func (x *RecoveredInvoice) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6297,7 +6427,7 @@ func (x *RecoveredInvoice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoveredInvoice.ProtoReflect.Descriptor instead.
 func (*RecoveredInvoice) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{34}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *RecoveredInvoice) GetNumber() string {
@@ -6450,7 +6580,7 @@ type ContactErase struct {
 
 func (x *ContactErase) Reset() {
 	*x = ContactErase{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6462,7 +6592,7 @@ func (x *ContactErase) String() string {
 func (*ContactErase) ProtoMessage() {}
 
 func (x *ContactErase) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6475,7 +6605,7 @@ func (x *ContactErase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactErase.ProtoReflect.Descriptor instead.
 func (*ContactErase) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{35}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ContactErase) GetId() string {
@@ -6524,7 +6654,7 @@ type ConfirmedContact struct {
 
 func (x *ConfirmedContact) Reset() {
 	*x = ConfirmedContact{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6536,7 +6666,7 @@ func (x *ConfirmedContact) String() string {
 func (*ConfirmedContact) ProtoMessage() {}
 
 func (x *ConfirmedContact) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6549,7 +6679,7 @@ func (x *ConfirmedContact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmedContact.ProtoReflect.Descriptor instead.
 func (*ConfirmedContact) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{36}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ConfirmedContact) GetRoid() string {
@@ -6603,7 +6733,7 @@ type TextErase struct {
 
 func (x *TextErase) Reset() {
 	*x = TextErase{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6615,7 +6745,7 @@ func (x *TextErase) String() string {
 func (*TextErase) ProtoMessage() {}
 
 func (x *TextErase) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6628,7 +6758,7 @@ func (x *TextErase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TextErase.ProtoReflect.Descriptor instead.
 func (*TextErase) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{37}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *TextErase) GetSubject() string {
@@ -6670,7 +6800,7 @@ type ErasureRepeat struct {
 
 func (x *ErasureRepeat) Reset() {
 	*x = ErasureRepeat{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6682,7 +6812,7 @@ func (x *ErasureRepeat) String() string {
 func (*ErasureRepeat) ProtoMessage() {}
 
 func (x *ErasureRepeat) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6695,7 +6825,7 @@ func (x *ErasureRepeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErasureRepeat.ProtoReflect.Descriptor instead.
 func (*ErasureRepeat) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{38}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ErasureRepeat) GetErasure() *Erasure {
@@ -6723,7 +6853,7 @@ type Erasure struct {
 
 func (x *Erasure) Reset() {
 	*x = Erasure{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6735,7 +6865,7 @@ func (x *Erasure) String() string {
 func (*Erasure) ProtoMessage() {}
 
 func (x *Erasure) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6748,7 +6878,7 @@ func (x *Erasure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erasure.ProtoReflect.Descriptor instead.
 func (*Erasure) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{39}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Erasure) GetRoid() string {
@@ -6821,7 +6951,7 @@ type ErasedField struct {
 
 func (x *ErasedField) Reset() {
 	*x = ErasedField{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6833,7 +6963,7 @@ func (x *ErasedField) String() string {
 func (*ErasedField) ProtoMessage() {}
 
 func (x *ErasedField) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6846,7 +6976,7 @@ func (x *ErasedField) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErasedField.ProtoReflect.Descriptor instead.
 func (*ErasedField) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{40}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *ErasedField) GetField() string {
@@ -6898,7 +7028,7 @@ type RetentionSet struct {
 
 func (x *RetentionSet) Reset() {
 	*x = RetentionSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6910,7 +7040,7 @@ func (x *RetentionSet) String() string {
 func (*RetentionSet) ProtoMessage() {}
 
 func (x *RetentionSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6923,7 +7053,7 @@ func (x *RetentionSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetentionSet.ProtoReflect.Descriptor instead.
 func (*RetentionSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{41}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *RetentionSet) GetUnusedContacts() string {
@@ -6976,7 +7106,7 @@ type SessionOpen struct {
 
 func (x *SessionOpen) Reset() {
 	*x = SessionOpen{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6988,7 +7118,7 @@ func (x *SessionOpen) String() string {
 func (*SessionOpen) ProtoMessage() {}
 
 func (x *SessionOpen) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7001,7 +7131,7 @@ func (x *SessionOpen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionOpen.ProtoReflect.Descriptor instead.
 func (*SessionOpen) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{42}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *SessionOpen) GetName() string {
@@ -7080,7 +7210,7 @@ type SessionUse struct {
 
 func (x *SessionUse) Reset() {
 	*x = SessionUse{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7092,7 +7222,7 @@ func (x *SessionUse) String() string {
 func (*SessionUse) ProtoMessage() {}
 
 func (x *SessionUse) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7105,7 +7235,7 @@ func (x *SessionUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionUse.ProtoReflect.Descriptor instead.
 func (*SessionUse) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{43}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *SessionUse) GetName() string {
@@ -7149,7 +7279,7 @@ type LoginEnd struct {
 
 func (x *LoginEnd) Reset() {
 	*x = LoginEnd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7161,7 +7291,7 @@ func (x *LoginEnd) String() string {
 func (*LoginEnd) ProtoMessage() {}
 
 func (x *LoginEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7174,7 +7304,7 @@ func (x *LoginEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginEnd.ProtoReflect.Descriptor instead.
 func (*LoginEnd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{44}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *LoginEnd) GetName() string {
@@ -7219,7 +7349,7 @@ type LoginRefuse struct {
 
 func (x *LoginRefuse) Reset() {
 	*x = LoginRefuse{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7231,7 +7361,7 @@ func (x *LoginRefuse) String() string {
 func (*LoginRefuse) ProtoMessage() {}
 
 func (x *LoginRefuse) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7244,7 +7374,7 @@ func (x *LoginRefuse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginRefuse.ProtoReflect.Descriptor instead.
 func (*LoginRefuse) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{45}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *LoginRefuse) GetWho() string {
@@ -7300,7 +7430,7 @@ type PasskeyAdd struct {
 
 func (x *PasskeyAdd) Reset() {
 	*x = PasskeyAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7312,7 +7442,7 @@ func (x *PasskeyAdd) String() string {
 func (*PasskeyAdd) ProtoMessage() {}
 
 func (x *PasskeyAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7325,7 +7455,7 @@ func (x *PasskeyAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PasskeyAdd.ProtoReflect.Descriptor instead.
 func (*PasskeyAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{46}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *PasskeyAdd) GetLabel() string {
@@ -7394,7 +7524,7 @@ type APITokenCreate struct {
 
 func (x *APITokenCreate) Reset() {
 	*x = APITokenCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7406,7 +7536,7 @@ func (x *APITokenCreate) String() string {
 func (*APITokenCreate) ProtoMessage() {}
 
 func (x *APITokenCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7419,7 +7549,7 @@ func (x *APITokenCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APITokenCreate.ProtoReflect.Descriptor instead.
 func (*APITokenCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{47}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *APITokenCreate) GetName() string {
@@ -7483,7 +7613,7 @@ type APITokenRevoke struct {
 
 func (x *APITokenRevoke) Reset() {
 	*x = APITokenRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7495,7 +7625,7 @@ func (x *APITokenRevoke) String() string {
 func (*APITokenRevoke) ProtoMessage() {}
 
 func (x *APITokenRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7508,7 +7638,7 @@ func (x *APITokenRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APITokenRevoke.ProtoReflect.Descriptor instead.
 func (*APITokenRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{48}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *APITokenRevoke) GetName() string {
@@ -7541,7 +7671,7 @@ type APITokensResume struct {
 
 func (x *APITokensResume) Reset() {
 	*x = APITokensResume{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7553,7 +7683,7 @@ func (x *APITokensResume) String() string {
 func (*APITokensResume) ProtoMessage() {}
 
 func (x *APITokensResume) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7566,7 +7696,7 @@ func (x *APITokensResume) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APITokensResume.ProtoReflect.Descriptor instead.
 func (*APITokensResume) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{49}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{51}
 }
 
 // ClusterInit is the first command of a cluster's log.
@@ -7586,7 +7716,7 @@ type ClusterInit struct {
 
 func (x *ClusterInit) Reset() {
 	*x = ClusterInit{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7598,7 +7728,7 @@ func (x *ClusterInit) String() string {
 func (*ClusterInit) ProtoMessage() {}
 
 func (x *ClusterInit) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7611,7 +7741,7 @@ func (x *ClusterInit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClusterInit.ProtoReflect.Descriptor instead.
 func (*ClusterInit) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{50}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *ClusterInit) GetClusterId() string {
@@ -7664,7 +7794,7 @@ type Node struct {
 
 func (x *Node) Reset() {
 	*x = Node{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7676,7 +7806,7 @@ func (x *Node) String() string {
 func (*Node) ProtoMessage() {}
 
 func (x *Node) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7689,7 +7819,7 @@ func (x *Node) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Node.ProtoReflect.Descriptor instead.
 func (*Node) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{51}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Node) GetId() string {
@@ -7739,7 +7869,7 @@ type JoinTokenCreate struct {
 
 func (x *JoinTokenCreate) Reset() {
 	*x = JoinTokenCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7751,7 +7881,7 @@ func (x *JoinTokenCreate) String() string {
 func (*JoinTokenCreate) ProtoMessage() {}
 
 func (x *JoinTokenCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7764,7 +7894,7 @@ func (x *JoinTokenCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinTokenCreate.ProtoReflect.Descriptor instead.
 func (*JoinTokenCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{52}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *JoinTokenCreate) GetTokenSha256() []byte {
@@ -7798,7 +7928,7 @@ type NodeJoin struct {
 
 func (x *NodeJoin) Reset() {
 	*x = NodeJoin{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7810,7 +7940,7 @@ func (x *NodeJoin) String() string {
 func (*NodeJoin) ProtoMessage() {}
 
 func (x *NodeJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7823,7 +7953,7 @@ func (x *NodeJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeJoin.ProtoReflect.Descriptor instead.
 func (*NodeJoin) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{53}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *NodeJoin) GetTokenSha256() []byte {
@@ -7851,7 +7981,7 @@ type NodeRemove struct {
 
 func (x *NodeRemove) Reset() {
 	*x = NodeRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7863,7 +7993,7 @@ func (x *NodeRemove) String() string {
 func (*NodeRemove) ProtoMessage() {}
 
 func (x *NodeRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7876,7 +8006,7 @@ func (x *NodeRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeRemove.ProtoReflect.Descriptor instead.
 func (*NodeRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{54}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *NodeRemove) GetNodeId() string {
@@ -7907,7 +8037,7 @@ type NodeUpdate struct {
 
 func (x *NodeUpdate) Reset() {
 	*x = NodeUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7919,7 +8049,7 @@ func (x *NodeUpdate) String() string {
 func (*NodeUpdate) ProtoMessage() {}
 
 func (x *NodeUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7932,7 +8062,7 @@ func (x *NodeUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeUpdate.ProtoReflect.Descriptor instead.
 func (*NodeUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{55}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *NodeUpdate) GetNodeId() string {
@@ -7975,7 +8105,7 @@ type NodeRole struct {
 
 func (x *NodeRole) Reset() {
 	*x = NodeRole{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7987,7 +8117,7 @@ func (x *NodeRole) String() string {
 func (*NodeRole) ProtoMessage() {}
 
 func (x *NodeRole) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8000,7 +8130,7 @@ func (x *NodeRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeRole.ProtoReflect.Descriptor instead.
 func (*NodeRole) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{56}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *NodeRole) GetNodeId() string {
@@ -8027,7 +8157,7 @@ type NodeDeed struct {
 
 func (x *NodeDeed) Reset() {
 	*x = NodeDeed{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8039,7 +8169,7 @@ func (x *NodeDeed) String() string {
 func (*NodeDeed) ProtoMessage() {}
 
 func (x *NodeDeed) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8052,7 +8182,7 @@ func (x *NodeDeed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeDeed.ProtoReflect.Descriptor instead.
 func (*NodeDeed) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{57}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *NodeDeed) GetId() string {
@@ -8075,7 +8205,7 @@ type TrustPut struct {
 
 func (x *TrustPut) Reset() {
 	*x = TrustPut{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8087,7 +8217,7 @@ func (x *TrustPut) String() string {
 func (*TrustPut) ProtoMessage() {}
 
 func (x *TrustPut) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8100,7 +8230,7 @@ func (x *TrustPut) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrustPut.ProtoReflect.Descriptor instead.
 func (*TrustPut) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{58}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *TrustPut) GetExpectedVersion() uint64 {
@@ -8129,7 +8259,7 @@ type OperatorRevoke struct {
 
 func (x *OperatorRevoke) Reset() {
 	*x = OperatorRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8141,7 +8271,7 @@ func (x *OperatorRevoke) String() string {
 func (*OperatorRevoke) ProtoMessage() {}
 
 func (x *OperatorRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8154,7 +8284,7 @@ func (x *OperatorRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OperatorRevoke.ProtoReflect.Descriptor instead.
 func (*OperatorRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{59}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *OperatorRevoke) GetName() string {
@@ -8183,7 +8313,7 @@ type FeatureLevelRaise struct {
 
 func (x *FeatureLevelRaise) Reset() {
 	*x = FeatureLevelRaise{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8195,7 +8325,7 @@ func (x *FeatureLevelRaise) String() string {
 func (*FeatureLevelRaise) ProtoMessage() {}
 
 func (x *FeatureLevelRaise) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8208,7 +8338,7 @@ func (x *FeatureLevelRaise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeatureLevelRaise.ProtoReflect.Descriptor instead.
 func (*FeatureLevelRaise) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{60}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *FeatureLevelRaise) GetLevel() uint32 {
@@ -8250,7 +8380,7 @@ type Tick struct {
 
 func (x *Tick) Reset() {
 	*x = Tick{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8262,7 +8392,7 @@ func (x *Tick) String() string {
 func (*Tick) ProtoMessage() {}
 
 func (x *Tick) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8275,7 +8405,7 @@ func (x *Tick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tick.ProtoReflect.Descriptor instead.
 func (*Tick) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{61}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Tick) GetActivity() *ActivityBatch {
@@ -8348,7 +8478,7 @@ type ActivityBatch struct {
 
 func (x *ActivityBatch) Reset() {
 	*x = ActivityBatch{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8360,7 +8490,7 @@ func (x *ActivityBatch) String() string {
 func (*ActivityBatch) ProtoMessage() {}
 
 func (x *ActivityBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8373,7 +8503,7 @@ func (x *ActivityBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityBatch.ProtoReflect.Descriptor instead.
 func (*ActivityBatch) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{62}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *ActivityBatch) GetNodeId() string {
@@ -8417,7 +8547,7 @@ type Uptime struct {
 
 func (x *Uptime) Reset() {
 	*x = Uptime{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8429,7 +8559,7 @@ func (x *Uptime) String() string {
 func (*Uptime) ProtoMessage() {}
 
 func (x *Uptime) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8442,7 +8572,7 @@ func (x *Uptime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uptime.ProtoReflect.Descriptor instead.
 func (*Uptime) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{63}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Uptime) GetService() uint32 {
@@ -8483,7 +8613,7 @@ type ActivityCount struct {
 
 func (x *ActivityCount) Reset() {
 	*x = ActivityCount{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8495,7 +8625,7 @@ func (x *ActivityCount) String() string {
 func (*ActivityCount) ProtoMessage() {}
 
 func (x *ActivityCount) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8508,7 +8638,7 @@ func (x *ActivityCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityCount.ProtoReflect.Descriptor instead.
 func (*ActivityCount) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{64}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *ActivityCount) GetMonthMs() int64 {
@@ -8562,7 +8692,7 @@ type ReportSent struct {
 
 func (x *ReportSent) Reset() {
 	*x = ReportSent{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8574,7 +8704,7 @@ func (x *ReportSent) String() string {
 func (*ReportSent) ProtoMessage() {}
 
 func (x *ReportSent) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8587,7 +8717,7 @@ func (x *ReportSent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportSent.ProtoReflect.Descriptor instead.
 func (*ReportSent) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{65}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *ReportSent) GetTld() string {
@@ -8635,7 +8765,7 @@ type ClockSet struct {
 
 func (x *ClockSet) Reset() {
 	*x = ClockSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8647,7 +8777,7 @@ func (x *ClockSet) String() string {
 func (*ClockSet) ProtoMessage() {}
 
 func (x *ClockSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8660,7 +8790,7 @@ func (x *ClockSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockSet.ProtoReflect.Descriptor instead.
 func (*ClockSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{66}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *ClockSet) GetTimeMs() int64 {
@@ -8707,7 +8837,7 @@ type RegistrarCreate struct {
 
 func (x *RegistrarCreate) Reset() {
 	*x = RegistrarCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8719,7 +8849,7 @@ func (x *RegistrarCreate) String() string {
 func (*RegistrarCreate) ProtoMessage() {}
 
 func (x *RegistrarCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8732,7 +8862,7 @@ func (x *RegistrarCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarCreate.ProtoReflect.Descriptor instead.
 func (*RegistrarCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{67}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *RegistrarCreate) GetId() string {
@@ -8901,7 +9031,7 @@ type PinnedCertificate struct {
 
 func (x *PinnedCertificate) Reset() {
 	*x = PinnedCertificate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8913,7 +9043,7 @@ func (x *PinnedCertificate) String() string {
 func (*PinnedCertificate) ProtoMessage() {}
 
 func (x *PinnedCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8926,7 +9056,7 @@ func (x *PinnedCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinnedCertificate.ProtoReflect.Descriptor instead.
 func (*PinnedCertificate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{68}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *PinnedCertificate) GetSha256() []byte {
@@ -8962,7 +9092,7 @@ type RegistrarTestPass struct {
 
 func (x *RegistrarTestPass) Reset() {
 	*x = RegistrarTestPass{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8974,7 +9104,7 @@ func (x *RegistrarTestPass) String() string {
 func (*RegistrarTestPass) ProtoMessage() {}
 
 func (x *RegistrarTestPass) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8987,7 +9117,7 @@ func (x *RegistrarTestPass) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarTestPass.ProtoReflect.Descriptor instead.
 func (*RegistrarTestPass) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{69}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *RegistrarTestPass) GetId() string {
@@ -9026,7 +9156,7 @@ type RegistrarPublic struct {
 
 func (x *RegistrarPublic) Reset() {
 	*x = RegistrarPublic{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9038,7 +9168,7 @@ func (x *RegistrarPublic) String() string {
 func (*RegistrarPublic) ProtoMessage() {}
 
 func (x *RegistrarPublic) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9051,7 +9181,7 @@ func (x *RegistrarPublic) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarPublic.ProtoReflect.Descriptor instead.
 func (*RegistrarPublic) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{70}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *RegistrarPublic) GetStreet() string {
@@ -9188,7 +9318,7 @@ type RegistrarUpdate struct {
 
 func (x *RegistrarUpdate) Reset() {
 	*x = RegistrarUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9200,7 +9330,7 @@ func (x *RegistrarUpdate) String() string {
 func (*RegistrarUpdate) ProtoMessage() {}
 
 func (x *RegistrarUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9213,7 +9343,7 @@ func (x *RegistrarUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarUpdate.ProtoReflect.Descriptor instead.
 func (*RegistrarUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{71}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *RegistrarUpdate) GetId() string {
@@ -9467,7 +9597,7 @@ type RegistrarPassword struct {
 
 func (x *RegistrarPassword) Reset() {
 	*x = RegistrarPassword{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9479,7 +9609,7 @@ func (x *RegistrarPassword) String() string {
 func (*RegistrarPassword) ProtoMessage() {}
 
 func (x *RegistrarPassword) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9492,7 +9622,7 @@ func (x *RegistrarPassword) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarPassword.ProtoReflect.Descriptor instead.
 func (*RegistrarPassword) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{72}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *RegistrarPassword) GetPasswordHash() string {
@@ -9522,7 +9652,7 @@ type TLDPut struct {
 
 func (x *TLDPut) Reset() {
 	*x = TLDPut{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9534,7 +9664,7 @@ func (x *TLDPut) String() string {
 func (*TLDPut) ProtoMessage() {}
 
 func (x *TLDPut) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9547,7 +9677,7 @@ func (x *TLDPut) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TLDPut.ProtoReflect.Descriptor instead.
 func (*TLDPut) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{73}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *TLDPut) GetName() string {
@@ -9600,7 +9730,7 @@ type PersonSet struct {
 
 func (x *PersonSet) Reset() {
 	*x = PersonSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9612,7 +9742,7 @@ func (x *PersonSet) String() string {
 func (*PersonSet) ProtoMessage() {}
 
 func (x *PersonSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9625,7 +9755,7 @@ func (x *PersonSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PersonSet.ProtoReflect.Descriptor instead.
 func (*PersonSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{74}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *PersonSet) GetName() string {
@@ -9695,7 +9825,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9707,7 +9837,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9720,7 +9850,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{75}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Invitation) GetEmail() string {
@@ -9754,7 +9884,7 @@ type CaseOpen struct {
 
 func (x *CaseOpen) Reset() {
 	*x = CaseOpen{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9766,7 +9896,7 @@ func (x *CaseOpen) String() string {
 func (*CaseOpen) ProtoMessage() {}
 
 func (x *CaseOpen) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9779,7 +9909,7 @@ func (x *CaseOpen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseOpen.ProtoReflect.Descriptor instead.
 func (*CaseOpen) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{76}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *CaseOpen) GetId() string {
@@ -9840,7 +9970,7 @@ type CaseAct struct {
 
 func (x *CaseAct) Reset() {
 	*x = CaseAct{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9852,7 +9982,7 @@ func (x *CaseAct) String() string {
 func (*CaseAct) ProtoMessage() {}
 
 func (x *CaseAct) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9865,7 +9995,7 @@ func (x *CaseAct) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseAct.ProtoReflect.Descriptor instead.
 func (*CaseAct) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{77}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *CaseAct) GetId() string {
@@ -9920,7 +10050,7 @@ type DomainLock struct {
 
 func (x *DomainLock) Reset() {
 	*x = DomainLock{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9932,7 +10062,7 @@ func (x *DomainLock) String() string {
 func (*DomainLock) ProtoMessage() {}
 
 func (x *DomainLock) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9945,7 +10075,7 @@ func (x *DomainLock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainLock.ProtoReflect.Descriptor instead.
 func (*DomainLock) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{78}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *DomainLock) GetName() string {
@@ -9966,7 +10096,7 @@ type DomainUnlock struct {
 
 func (x *DomainUnlock) Reset() {
 	*x = DomainUnlock{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9978,7 +10108,7 @@ func (x *DomainUnlock) String() string {
 func (*DomainUnlock) ProtoMessage() {}
 
 func (x *DomainUnlock) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9991,7 +10121,7 @@ func (x *DomainUnlock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainUnlock.ProtoReflect.Descriptor instead.
 func (*DomainUnlock) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{79}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *DomainUnlock) GetName() string {
@@ -10020,7 +10150,7 @@ type Freeze struct {
 
 func (x *Freeze) Reset() {
 	*x = Freeze{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10032,7 +10162,7 @@ func (x *Freeze) String() string {
 func (*Freeze) ProtoMessage() {}
 
 func (x *Freeze) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10045,7 +10175,7 @@ func (x *Freeze) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Freeze.ProtoReflect.Descriptor instead.
 func (*Freeze) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{80}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Freeze) GetTld() string {
@@ -10072,7 +10202,7 @@ type ContactDisclose struct {
 
 func (x *ContactDisclose) Reset() {
 	*x = ContactDisclose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10084,7 +10214,7 @@ func (x *ContactDisclose) String() string {
 func (*ContactDisclose) ProtoMessage() {}
 
 func (x *ContactDisclose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10097,7 +10227,7 @@ func (x *ContactDisclose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactDisclose.ProtoReflect.Descriptor instead.
 func (*ContactDisclose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{81}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *ContactDisclose) GetId() string {
@@ -10118,7 +10248,7 @@ type NoteAdd struct {
 
 func (x *NoteAdd) Reset() {
 	*x = NoteAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10130,7 +10260,7 @@ func (x *NoteAdd) String() string {
 func (*NoteAdd) ProtoMessage() {}
 
 func (x *NoteAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10143,7 +10273,7 @@ func (x *NoteAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteAdd.ProtoReflect.Descriptor instead.
 func (*NoteAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{82}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *NoteAdd) GetName() string {
@@ -10175,7 +10305,7 @@ type ContactVerify struct {
 
 func (x *ContactVerify) Reset() {
 	*x = ContactVerify{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10187,7 +10317,7 @@ func (x *ContactVerify) String() string {
 func (*ContactVerify) ProtoMessage() {}
 
 func (x *ContactVerify) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10200,7 +10330,7 @@ func (x *ContactVerify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactVerify.ProtoReflect.Descriptor instead.
 func (*ContactVerify) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{83}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *ContactVerify) GetId() string {
@@ -10246,7 +10376,7 @@ type CheckReport struct {
 
 func (x *CheckReport) Reset() {
 	*x = CheckReport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10258,7 +10388,7 @@ func (x *CheckReport) String() string {
 func (*CheckReport) ProtoMessage() {}
 
 func (x *CheckReport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10271,7 +10401,7 @@ func (x *CheckReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckReport.ProtoReflect.Descriptor instead.
 func (*CheckReport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{84}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *CheckReport) GetFields() []string {
@@ -10315,7 +10445,7 @@ type ContactVerificationRequest struct {
 
 func (x *ContactVerificationRequest) Reset() {
 	*x = ContactVerificationRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10327,7 +10457,7 @@ func (x *ContactVerificationRequest) String() string {
 func (*ContactVerificationRequest) ProtoMessage() {}
 
 func (x *ContactVerificationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10340,7 +10470,7 @@ func (x *ContactVerificationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactVerificationRequest.ProtoReflect.Descriptor instead.
 func (*ContactVerificationRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{85}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *ContactVerificationRequest) GetId() string {
@@ -10381,7 +10511,7 @@ type MailStep struct {
 
 func (x *MailStep) Reset() {
 	*x = MailStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10393,7 +10523,7 @@ func (x *MailStep) String() string {
 func (*MailStep) ProtoMessage() {}
 
 func (x *MailStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10406,7 +10536,7 @@ func (x *MailStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailStep.ProtoReflect.Descriptor instead.
 func (*MailStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{86}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *MailStep) GetStep() MailStep_Step {
@@ -10462,7 +10592,7 @@ type NoticeRef struct {
 
 func (x *NoticeRef) Reset() {
 	*x = NoticeRef{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10474,7 +10604,7 @@ func (x *NoticeRef) String() string {
 func (*NoticeRef) ProtoMessage() {}
 
 func (x *NoticeRef) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10487,7 +10617,7 @@ func (x *NoticeRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoticeRef.ProtoReflect.Descriptor instead.
 func (*NoticeRef) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{87}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *NoticeRef) GetRecipient() string {
@@ -10553,7 +10683,7 @@ type MailSet struct {
 
 func (x *MailSet) Reset() {
 	*x = MailSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10565,7 +10695,7 @@ func (x *MailSet) String() string {
 func (*MailSet) ProtoMessage() {}
 
 func (x *MailSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10578,7 +10708,7 @@ func (x *MailSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailSet.ProtoReflect.Descriptor instead.
 func (*MailSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{88}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *MailSet) GetRecipient() string {
@@ -10621,7 +10751,7 @@ type MailDecide struct {
 
 func (x *MailDecide) Reset() {
 	*x = MailDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10633,7 +10763,7 @@ func (x *MailDecide) String() string {
 func (*MailDecide) ProtoMessage() {}
 
 func (x *MailDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10646,7 +10776,7 @@ func (x *MailDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailDecide.ProtoReflect.Descriptor instead.
 func (*MailDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{89}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *MailDecide) GetRecipient() string {
@@ -10674,7 +10804,7 @@ type MailConfirm struct {
 
 func (x *MailConfirm) Reset() {
 	*x = MailConfirm{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10686,7 +10816,7 @@ func (x *MailConfirm) String() string {
 func (*MailConfirm) ProtoMessage() {}
 
 func (x *MailConfirm) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10699,7 +10829,7 @@ func (x *MailConfirm) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailConfirm.ProtoReflect.Descriptor instead.
 func (*MailConfirm) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{90}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *MailConfirm) GetId() string {
@@ -10729,7 +10859,7 @@ type PortalLink struct {
 
 func (x *PortalLink) Reset() {
 	*x = PortalLink{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10741,7 +10871,7 @@ func (x *PortalLink) String() string {
 func (*PortalLink) ProtoMessage() {}
 
 func (x *PortalLink) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10754,7 +10884,7 @@ func (x *PortalLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalLink.ProtoReflect.Descriptor instead.
 func (*PortalLink) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{91}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *PortalLink) GetContact() string {
@@ -10791,7 +10921,7 @@ type PortalLogin struct {
 
 func (x *PortalLogin) Reset() {
 	*x = PortalLogin{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10803,7 +10933,7 @@ func (x *PortalLogin) String() string {
 func (*PortalLogin) ProtoMessage() {}
 
 func (x *PortalLogin) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10816,7 +10946,7 @@ func (x *PortalLogin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalLogin.ProtoReflect.Descriptor instead.
 func (*PortalLogin) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{92}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *PortalLogin) GetContact() string {
@@ -10850,7 +10980,7 @@ type PortalLogout struct {
 
 func (x *PortalLogout) Reset() {
 	*x = PortalLogout{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10862,7 +10992,7 @@ func (x *PortalLogout) String() string {
 func (*PortalLogout) ProtoMessage() {}
 
 func (x *PortalLogout) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10875,7 +11005,7 @@ func (x *PortalLogout) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalLogout.ProtoReflect.Descriptor instead.
 func (*PortalLogout) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{93}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *PortalLogout) GetSession() []byte {
@@ -10896,7 +11026,7 @@ type PortalVerify struct {
 
 func (x *PortalVerify) Reset() {
 	*x = PortalVerify{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10908,7 +11038,7 @@ func (x *PortalVerify) String() string {
 func (*PortalVerify) ProtoMessage() {}
 
 func (x *PortalVerify) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10921,7 +11051,7 @@ func (x *PortalVerify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalVerify.ProtoReflect.Descriptor instead.
 func (*PortalVerify) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{94}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *PortalVerify) GetContact() string {
@@ -10953,7 +11083,7 @@ type PortalHolder struct {
 
 func (x *PortalHolder) Reset() {
 	*x = PortalHolder{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10965,7 +11095,7 @@ func (x *PortalHolder) String() string {
 func (*PortalHolder) ProtoMessage() {}
 
 func (x *PortalHolder) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10978,7 +11108,7 @@ func (x *PortalHolder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalHolder.ProtoReflect.Descriptor instead.
 func (*PortalHolder) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{95}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *PortalHolder) GetPostal() *PostalInfo {
@@ -11039,7 +11169,7 @@ type PortalRequest struct {
 
 func (x *PortalRequest) Reset() {
 	*x = PortalRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11051,7 +11181,7 @@ func (x *PortalRequest) String() string {
 func (*PortalRequest) ProtoMessage() {}
 
 func (x *PortalRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11064,7 +11194,7 @@ func (x *PortalRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalRequest.ProtoReflect.Descriptor instead.
 func (*PortalRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{96}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *PortalRequest) GetId() string {
@@ -11143,7 +11273,7 @@ type PortalConfirm struct {
 
 func (x *PortalConfirm) Reset() {
 	*x = PortalConfirm{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11155,7 +11285,7 @@ func (x *PortalConfirm) String() string {
 func (*PortalConfirm) ProtoMessage() {}
 
 func (x *PortalConfirm) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11168,7 +11298,7 @@ func (x *PortalConfirm) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalConfirm.ProtoReflect.Descriptor instead.
 func (*PortalConfirm) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{97}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *PortalConfirm) GetId() string {
@@ -11203,7 +11333,7 @@ type PortalWithdraw struct {
 
 func (x *PortalWithdraw) Reset() {
 	*x = PortalWithdraw{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11215,7 +11345,7 @@ func (x *PortalWithdraw) String() string {
 func (*PortalWithdraw) ProtoMessage() {}
 
 func (x *PortalWithdraw) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11228,7 +11358,7 @@ func (x *PortalWithdraw) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalWithdraw.ProtoReflect.Descriptor instead.
 func (*PortalWithdraw) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{98}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *PortalWithdraw) GetId() string {
@@ -11256,7 +11386,7 @@ type PortalDecide struct {
 
 func (x *PortalDecide) Reset() {
 	*x = PortalDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11268,7 +11398,7 @@ func (x *PortalDecide) String() string {
 func (*PortalDecide) ProtoMessage() {}
 
 func (x *PortalDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11281,7 +11411,7 @@ func (x *PortalDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalDecide.ProtoReflect.Descriptor instead.
 func (*PortalDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{99}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *PortalDecide) GetId() string {
@@ -11309,7 +11439,7 @@ type ApplicationsDismiss struct {
 
 func (x *ApplicationsDismiss) Reset() {
 	*x = ApplicationsDismiss{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11321,7 +11451,7 @@ func (x *ApplicationsDismiss) String() string {
 func (*ApplicationsDismiss) ProtoMessage() {}
 
 func (x *ApplicationsDismiss) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11334,7 +11464,7 @@ func (x *ApplicationsDismiss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApplicationsDismiss.ProtoReflect.Descriptor instead.
 func (*ApplicationsDismiss) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{100}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *ApplicationsDismiss) GetIds() []string {
@@ -11360,7 +11490,7 @@ type DataRequestAdd struct {
 
 func (x *DataRequestAdd) Reset() {
 	*x = DataRequestAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11372,7 +11502,7 @@ func (x *DataRequestAdd) String() string {
 func (*DataRequestAdd) ProtoMessage() {}
 
 func (x *DataRequestAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11385,7 +11515,7 @@ func (x *DataRequestAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DataRequestAdd.ProtoReflect.Descriptor instead.
 func (*DataRequestAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{101}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *DataRequestAdd) GetId() string {
@@ -11433,7 +11563,7 @@ type DataRequestAnswer struct {
 
 func (x *DataRequestAnswer) Reset() {
 	*x = DataRequestAnswer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11445,7 +11575,7 @@ func (x *DataRequestAnswer) String() string {
 func (*DataRequestAnswer) ProtoMessage() {}
 
 func (x *DataRequestAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11458,7 +11588,7 @@ func (x *DataRequestAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DataRequestAnswer.ProtoReflect.Descriptor instead.
 func (*DataRequestAnswer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{102}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *DataRequestAnswer) GetId() string {
@@ -11489,7 +11619,7 @@ type AbuseReportAdd struct {
 
 func (x *AbuseReportAdd) Reset() {
 	*x = AbuseReportAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11501,7 +11631,7 @@ func (x *AbuseReportAdd) String() string {
 func (*AbuseReportAdd) ProtoMessage() {}
 
 func (x *AbuseReportAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11514,7 +11644,7 @@ func (x *AbuseReportAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbuseReportAdd.ProtoReflect.Descriptor instead.
 func (*AbuseReportAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{103}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *AbuseReportAdd) GetName() string {
@@ -11558,7 +11688,7 @@ type AbuseReportDecide struct {
 
 func (x *AbuseReportDecide) Reset() {
 	*x = AbuseReportDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11570,7 +11700,7 @@ func (x *AbuseReportDecide) String() string {
 func (*AbuseReportDecide) ProtoMessage() {}
 
 func (x *AbuseReportDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11583,7 +11713,7 @@ func (x *AbuseReportDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbuseReportDecide.ProtoReflect.Descriptor instead.
 func (*AbuseReportDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{104}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *AbuseReportDecide) GetId() string {
@@ -11617,7 +11747,7 @@ type AbuseReportsDismiss struct {
 
 func (x *AbuseReportsDismiss) Reset() {
 	*x = AbuseReportsDismiss{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11629,7 +11759,7 @@ func (x *AbuseReportsDismiss) String() string {
 func (*AbuseReportsDismiss) ProtoMessage() {}
 
 func (x *AbuseReportsDismiss) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11642,7 +11772,7 @@ func (x *AbuseReportsDismiss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbuseReportsDismiss.ProtoReflect.Descriptor instead.
 func (*AbuseReportsDismiss) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{105}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *AbuseReportsDismiss) GetIds() []string {
@@ -11662,7 +11792,7 @@ type AbuseReportErase struct {
 
 func (x *AbuseReportErase) Reset() {
 	*x = AbuseReportErase{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11674,7 +11804,7 @@ func (x *AbuseReportErase) String() string {
 func (*AbuseReportErase) ProtoMessage() {}
 
 func (x *AbuseReportErase) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11687,7 +11817,7 @@ func (x *AbuseReportErase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbuseReportErase.ProtoReflect.Descriptor instead.
 func (*AbuseReportErase) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{106}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *AbuseReportErase) GetId() string {
@@ -11706,7 +11836,7 @@ type CaseClose struct {
 
 func (x *CaseClose) Reset() {
 	*x = CaseClose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11718,7 +11848,7 @@ func (x *CaseClose) String() string {
 func (*CaseClose) ProtoMessage() {}
 
 func (x *CaseClose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11731,7 +11861,7 @@ func (x *CaseClose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseClose.ProtoReflect.Descriptor instead.
 func (*CaseClose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{107}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *CaseClose) GetId() string {
@@ -11755,7 +11885,7 @@ type CaseRelease struct {
 
 func (x *CaseRelease) Reset() {
 	*x = CaseRelease{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11767,7 +11897,7 @@ func (x *CaseRelease) String() string {
 func (*CaseRelease) ProtoMessage() {}
 
 func (x *CaseRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11780,7 +11910,7 @@ func (x *CaseRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseRelease.ProtoReflect.Descriptor instead.
 func (*CaseRelease) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{108}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *CaseRelease) GetId() string {
@@ -11833,7 +11963,7 @@ type ApprovalRules struct {
 
 func (x *ApprovalRules) Reset() {
 	*x = ApprovalRules{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11845,7 +11975,7 @@ func (x *ApprovalRules) String() string {
 func (*ApprovalRules) ProtoMessage() {}
 
 func (x *ApprovalRules) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11858,7 +11988,7 @@ func (x *ApprovalRules) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApprovalRules.ProtoReflect.Descriptor instead.
 func (*ApprovalRules) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{109}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *ApprovalRules) GetGroups() []uint32 {
@@ -11902,7 +12032,7 @@ type ApprovalDecide struct {
 
 func (x *ApprovalDecide) Reset() {
 	*x = ApprovalDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11914,7 +12044,7 @@ func (x *ApprovalDecide) String() string {
 func (*ApprovalDecide) ProtoMessage() {}
 
 func (x *ApprovalDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11927,7 +12057,7 @@ func (x *ApprovalDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApprovalDecide.ProtoReflect.Descriptor instead.
 func (*ApprovalDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{110}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *ApprovalDecide) GetNumber() uint64 {
@@ -11963,7 +12093,7 @@ type CallEnd struct {
 
 func (x *CallEnd) Reset() {
 	*x = CallEnd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11975,7 +12105,7 @@ func (x *CallEnd) String() string {
 func (*CallEnd) ProtoMessage() {}
 
 func (x *CallEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11988,7 +12118,7 @@ func (x *CallEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallEnd.ProtoReflect.Descriptor instead.
 func (*CallEnd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{111}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *CallEnd) GetNumber() uint64 {
@@ -12022,7 +12152,7 @@ type CallPropose struct {
 
 func (x *CallPropose) Reset() {
 	*x = CallPropose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12034,7 +12164,7 @@ func (x *CallPropose) String() string {
 func (*CallPropose) ProtoMessage() {}
 
 func (x *CallPropose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12047,7 +12177,7 @@ func (x *CallPropose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPropose.ProtoReflect.Descriptor instead.
 func (*CallPropose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{112}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *CallPropose) GetMethod() string {
@@ -12102,7 +12232,7 @@ type PersonRemove struct {
 
 func (x *PersonRemove) Reset() {
 	*x = PersonRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12114,7 +12244,7 @@ func (x *PersonRemove) String() string {
 func (*PersonRemove) ProtoMessage() {}
 
 func (x *PersonRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12127,7 +12257,7 @@ func (x *PersonRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PersonRemove.ProtoReflect.Descriptor instead.
 func (*PersonRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{113}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *PersonRemove) GetName() string {
@@ -12155,7 +12285,7 @@ type TLDRemove struct {
 
 func (x *TLDRemove) Reset() {
 	*x = TLDRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12167,7 +12297,7 @@ func (x *TLDRemove) String() string {
 func (*TLDRemove) ProtoMessage() {}
 
 func (x *TLDRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12180,7 +12310,7 @@ func (x *TLDRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TLDRemove.ProtoReflect.Descriptor instead.
 func (*TLDRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{114}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *TLDRemove) GetTld() string {
@@ -12209,7 +12339,7 @@ type VerifiedDeposit struct {
 
 func (x *VerifiedDeposit) Reset() {
 	*x = VerifiedDeposit{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12221,7 +12351,7 @@ func (x *VerifiedDeposit) String() string {
 func (*VerifiedDeposit) ProtoMessage() {}
 
 func (x *VerifiedDeposit) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12234,7 +12364,7 @@ func (x *VerifiedDeposit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifiedDeposit.ProtoReflect.Descriptor instead.
 func (*VerifiedDeposit) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{115}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *VerifiedDeposit) GetId() string {
@@ -12407,7 +12537,7 @@ type TLDPolicy struct {
 
 func (x *TLDPolicy) Reset() {
 	*x = TLDPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12419,7 +12549,7 @@ func (x *TLDPolicy) String() string {
 func (*TLDPolicy) ProtoMessage() {}
 
 func (x *TLDPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12432,7 +12562,7 @@ func (x *TLDPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TLDPolicy.ProtoReflect.Descriptor instead.
 func (*TLDPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{116}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *TLDPolicy) GetRoidSuffix() string {
@@ -13193,7 +13323,7 @@ type EscrowRecipient struct {
 
 func (x *EscrowRecipient) Reset() {
 	*x = EscrowRecipient{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13205,7 +13335,7 @@ func (x *EscrowRecipient) String() string {
 func (*EscrowRecipient) ProtoMessage() {}
 
 func (x *EscrowRecipient) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13218,7 +13348,7 @@ func (x *EscrowRecipient) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowRecipient.ProtoReflect.Descriptor instead.
 func (*EscrowRecipient) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{117}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *EscrowRecipient) GetType() string {
@@ -13288,7 +13418,7 @@ type EscrowSend struct {
 
 func (x *EscrowSend) Reset() {
 	*x = EscrowSend{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13300,7 +13430,7 @@ func (x *EscrowSend) String() string {
 func (*EscrowSend) ProtoMessage() {}
 
 func (x *EscrowSend) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13313,7 +13443,7 @@ func (x *EscrowSend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowSend.ProtoReflect.Descriptor instead.
 func (*EscrowSend) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{118}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *EscrowSend) GetTld() string {
@@ -13365,7 +13495,7 @@ type OutboxLease struct {
 
 func (x *OutboxLease) Reset() {
 	*x = OutboxLease{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13377,7 +13507,7 @@ func (x *OutboxLease) String() string {
 func (*OutboxLease) ProtoMessage() {}
 
 func (x *OutboxLease) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13390,7 +13520,7 @@ func (x *OutboxLease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxLease.ProtoReflect.Descriptor instead.
 func (*OutboxLease) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{119}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *OutboxLease) GetJob() string {
@@ -13431,7 +13561,7 @@ type OutboxHold struct {
 
 func (x *OutboxHold) Reset() {
 	*x = OutboxHold{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13443,7 +13573,7 @@ func (x *OutboxHold) String() string {
 func (*OutboxHold) ProtoMessage() {}
 
 func (x *OutboxHold) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13456,7 +13586,7 @@ func (x *OutboxHold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxHold.ProtoReflect.Descriptor instead.
 func (*OutboxHold) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{120}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *OutboxHold) GetHold() bool {
@@ -13477,7 +13607,7 @@ type EventPlace struct {
 
 func (x *EventPlace) Reset() {
 	*x = EventPlace{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13489,7 +13619,7 @@ func (x *EventPlace) String() string {
 func (*EventPlace) ProtoMessage() {}
 
 func (x *EventPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13502,7 +13632,7 @@ func (x *EventPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventPlace.ProtoReflect.Descriptor instead.
 func (*EventPlace) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{121}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *EventPlace) GetIndex() uint64 {
@@ -13529,7 +13659,7 @@ type EventTypes struct {
 
 func (x *EventTypes) Reset() {
 	*x = EventTypes{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13541,7 +13671,7 @@ func (x *EventTypes) String() string {
 func (*EventTypes) ProtoMessage() {}
 
 func (x *EventTypes) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13554,7 +13684,7 @@ func (x *EventTypes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventTypes.ProtoReflect.Descriptor instead.
 func (*EventTypes) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{122}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *EventTypes) GetTypes() []string {
@@ -13585,7 +13715,7 @@ type WebhookSet struct {
 
 func (x *WebhookSet) Reset() {
 	*x = WebhookSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13597,7 +13727,7 @@ func (x *WebhookSet) String() string {
 func (*WebhookSet) ProtoMessage() {}
 
 func (x *WebhookSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13610,7 +13740,7 @@ func (x *WebhookSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookSet.ProtoReflect.Descriptor instead.
 func (*WebhookSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{123}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *WebhookSet) GetName() string {
@@ -13687,7 +13817,7 @@ type WebhookName struct {
 
 func (x *WebhookName) Reset() {
 	*x = WebhookName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13699,7 +13829,7 @@ func (x *WebhookName) String() string {
 func (*WebhookName) ProtoMessage() {}
 
 func (x *WebhookName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13712,7 +13842,7 @@ func (x *WebhookName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookName.ProtoReflect.Descriptor instead.
 func (*WebhookName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{124}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *WebhookName) GetName() string {
@@ -13741,7 +13871,7 @@ type WebhookProgress struct {
 
 func (x *WebhookProgress) Reset() {
 	*x = WebhookProgress{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13753,7 +13883,7 @@ func (x *WebhookProgress) String() string {
 func (*WebhookProgress) ProtoMessage() {}
 
 func (x *WebhookProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13766,7 +13896,7 @@ func (x *WebhookProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookProgress.ProtoReflect.Descriptor instead.
 func (*WebhookProgress) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{125}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *WebhookProgress) GetNode() string {
@@ -13806,7 +13936,7 @@ type WebhookAttempt struct {
 
 func (x *WebhookAttempt) Reset() {
 	*x = WebhookAttempt{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13818,7 +13948,7 @@ func (x *WebhookAttempt) String() string {
 func (*WebhookAttempt) ProtoMessage() {}
 
 func (x *WebhookAttempt) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13831,7 +13961,7 @@ func (x *WebhookAttempt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookAttempt.ProtoReflect.Descriptor instead.
 func (*WebhookAttempt) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{126}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *WebhookAttempt) GetNumber() uint64 {
@@ -13913,7 +14043,7 @@ type EscrowStep struct {
 
 func (x *EscrowStep) Reset() {
 	*x = EscrowStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13925,7 +14055,7 @@ func (x *EscrowStep) String() string {
 func (*EscrowStep) ProtoMessage() {}
 
 func (x *EscrowStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13938,7 +14068,7 @@ func (x *EscrowStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStep.ProtoReflect.Descriptor instead.
 func (*EscrowStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{127}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *EscrowStep) GetTld() string {
@@ -14070,7 +14200,7 @@ type StaffApproval struct {
 
 func (x *StaffApproval) Reset() {
 	*x = StaffApproval{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14082,7 +14212,7 @@ func (x *StaffApproval) String() string {
 func (*StaffApproval) ProtoMessage() {}
 
 func (x *StaffApproval) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14095,7 +14225,7 @@ func (x *StaffApproval) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StaffApproval.ProtoReflect.Descriptor instead.
 func (*StaffApproval) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{128}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *StaffApproval) GetNeededFor() []uint32 {
@@ -14144,7 +14274,7 @@ type DropFee struct {
 
 func (x *DropFee) Reset() {
 	*x = DropFee{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14156,7 +14286,7 @@ func (x *DropFee) String() string {
 func (*DropFee) ProtoMessage() {}
 
 func (x *DropFee) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14169,7 +14299,7 @@ func (x *DropFee) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DropFee.ProtoReflect.Descriptor instead.
 func (*DropFee) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{129}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *DropFee) GetDays() uint32 {
@@ -14204,7 +14334,7 @@ type Promotion struct {
 
 func (x *Promotion) Reset() {
 	*x = Promotion{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14216,7 +14346,7 @@ func (x *Promotion) String() string {
 func (*Promotion) ProtoMessage() {}
 
 func (x *Promotion) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14229,7 +14359,7 @@ func (x *Promotion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Promotion.ProtoReflect.Descriptor instead.
 func (*Promotion) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{130}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Promotion) GetName() string {
@@ -14311,7 +14441,7 @@ type PriceChange struct {
 
 func (x *PriceChange) Reset() {
 	*x = PriceChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14323,7 +14453,7 @@ func (x *PriceChange) String() string {
 func (*PriceChange) ProtoMessage() {}
 
 func (x *PriceChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14336,7 +14466,7 @@ func (x *PriceChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PriceChange.ProtoReflect.Descriptor instead.
 func (*PriceChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{131}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *PriceChange) GetFromMs() int64 {
@@ -14394,7 +14524,7 @@ type DirectPriceChange struct {
 
 func (x *DirectPriceChange) Reset() {
 	*x = DirectPriceChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14406,7 +14536,7 @@ func (x *DirectPriceChange) String() string {
 func (*DirectPriceChange) ProtoMessage() {}
 
 func (x *DirectPriceChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14419,7 +14549,7 @@ func (x *DirectPriceChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectPriceChange.ProtoReflect.Descriptor instead.
 func (*DirectPriceChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{132}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *DirectPriceChange) GetFromMs() int64 {
@@ -14468,7 +14598,7 @@ type Automation struct {
 
 func (x *Automation) Reset() {
 	*x = Automation{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14480,7 +14610,7 @@ func (x *Automation) String() string {
 func (*Automation) ProtoMessage() {}
 
 func (x *Automation) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14493,7 +14623,7 @@ func (x *Automation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Automation.ProtoReflect.Descriptor instead.
 func (*Automation) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{133}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Automation) GetBefore() uint32 {
@@ -14573,7 +14703,7 @@ type DelegationFinding struct {
 
 func (x *DelegationFinding) Reset() {
 	*x = DelegationFinding{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14585,7 +14715,7 @@ func (x *DelegationFinding) String() string {
 func (*DelegationFinding) ProtoMessage() {}
 
 func (x *DelegationFinding) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14598,7 +14728,7 @@ func (x *DelegationFinding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationFinding.ProtoReflect.Descriptor instead.
 func (*DelegationFinding) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{134}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *DelegationFinding) GetFault() uint32 {
@@ -14646,7 +14776,7 @@ type DelegationWarning struct {
 
 func (x *DelegationWarning) Reset() {
 	*x = DelegationWarning{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14658,7 +14788,7 @@ func (x *DelegationWarning) String() string {
 func (*DelegationWarning) ProtoMessage() {}
 
 func (x *DelegationWarning) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14671,7 +14801,7 @@ func (x *DelegationWarning) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationWarning.ProtoReflect.Descriptor instead.
 func (*DelegationWarning) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{135}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *DelegationWarning) GetName() string {
@@ -14705,7 +14835,7 @@ type DelegationReport struct {
 
 func (x *DelegationReport) Reset() {
 	*x = DelegationReport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14717,7 +14847,7 @@ func (x *DelegationReport) String() string {
 func (*DelegationReport) ProtoMessage() {}
 
 func (x *DelegationReport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14730,7 +14860,7 @@ func (x *DelegationReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationReport.ProtoReflect.Descriptor instead.
 func (*DelegationReport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{136}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *DelegationReport) GetName() string {
@@ -14794,7 +14924,7 @@ type RDDSPolicy struct {
 
 func (x *RDDSPolicy) Reset() {
 	*x = RDDSPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14806,7 +14936,7 @@ func (x *RDDSPolicy) String() string {
 func (*RDDSPolicy) ProtoMessage() {}
 
 func (x *RDDSPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14819,7 +14949,7 @@ func (x *RDDSPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RDDSPolicy.ProtoReflect.Descriptor instead.
 func (*RDDSPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{137}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *RDDSPolicy) GetAvailability() bool {
@@ -14897,7 +15027,7 @@ type DisclosureGrant struct {
 
 func (x *DisclosureGrant) Reset() {
 	*x = DisclosureGrant{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14909,7 +15039,7 @@ func (x *DisclosureGrant) String() string {
 func (*DisclosureGrant) ProtoMessage() {}
 
 func (x *DisclosureGrant) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14922,7 +15052,7 @@ func (x *DisclosureGrant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureGrant.ProtoReflect.Descriptor instead.
 func (*DisclosureGrant) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{138}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *DisclosureGrant) GetId() string {
@@ -14986,7 +15116,7 @@ type OpenIDRequester struct {
 
 func (x *OpenIDRequester) Reset() {
 	*x = OpenIDRequester{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14998,7 +15128,7 @@ func (x *OpenIDRequester) String() string {
 func (*OpenIDRequester) ProtoMessage() {}
 
 func (x *OpenIDRequester) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15011,7 +15141,7 @@ func (x *OpenIDRequester) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenIDRequester.ProtoReflect.Descriptor instead.
 func (*OpenIDRequester) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{139}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *OpenIDRequester) GetIssuer() string {
@@ -15044,7 +15174,7 @@ type DisclosureRevoke struct {
 
 func (x *DisclosureRevoke) Reset() {
 	*x = DisclosureRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15056,7 +15186,7 @@ func (x *DisclosureRevoke) String() string {
 func (*DisclosureRevoke) ProtoMessage() {}
 
 func (x *DisclosureRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15069,7 +15199,7 @@ func (x *DisclosureRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureRevoke.ProtoReflect.Descriptor instead.
 func (*DisclosureRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{140}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *DisclosureRevoke) GetId() string {
@@ -15100,7 +15230,7 @@ type DisclosureRecord struct {
 
 func (x *DisclosureRecord) Reset() {
 	*x = DisclosureRecord{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15112,7 +15242,7 @@ func (x *DisclosureRecord) String() string {
 func (*DisclosureRecord) ProtoMessage() {}
 
 func (x *DisclosureRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15125,7 +15255,7 @@ func (x *DisclosureRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureRecord.ProtoReflect.Descriptor instead.
 func (*DisclosureRecord) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{141}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *DisclosureRecord) GetGrantId() string {
@@ -15221,7 +15351,7 @@ type SigningPolicy struct {
 
 func (x *SigningPolicy) Reset() {
 	*x = SigningPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15233,7 +15363,7 @@ func (x *SigningPolicy) String() string {
 func (*SigningPolicy) ProtoMessage() {}
 
 func (x *SigningPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15246,7 +15376,7 @@ func (x *SigningPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SigningPolicy.ProtoReflect.Descriptor instead.
 func (*SigningPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{142}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *SigningPolicy) GetDenial() uint32 {
@@ -15346,7 +15476,7 @@ type ZoneKeyAdd struct {
 
 func (x *ZoneKeyAdd) Reset() {
 	*x = ZoneKeyAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15358,7 +15488,7 @@ func (x *ZoneKeyAdd) String() string {
 func (*ZoneKeyAdd) ProtoMessage() {}
 
 func (x *ZoneKeyAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15371,7 +15501,7 @@ func (x *ZoneKeyAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyAdd.ProtoReflect.Descriptor instead.
 func (*ZoneKeyAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{143}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *ZoneKeyAdd) GetTld() string {
@@ -15446,7 +15576,7 @@ type ZoneKeyImport struct {
 
 func (x *ZoneKeyImport) Reset() {
 	*x = ZoneKeyImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15458,7 +15588,7 @@ func (x *ZoneKeyImport) String() string {
 func (*ZoneKeyImport) ProtoMessage() {}
 
 func (x *ZoneKeyImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15471,7 +15601,7 @@ func (x *ZoneKeyImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyImport.ProtoReflect.Descriptor instead.
 func (*ZoneKeyImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{144}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *ZoneKeyImport) GetTld() string {
@@ -15516,7 +15646,7 @@ type ZoneKeysAdopt struct {
 
 func (x *ZoneKeysAdopt) Reset() {
 	*x = ZoneKeysAdopt{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15528,7 +15658,7 @@ func (x *ZoneKeysAdopt) String() string {
 func (*ZoneKeysAdopt) ProtoMessage() {}
 
 func (x *ZoneKeysAdopt) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15541,7 +15671,7 @@ func (x *ZoneKeysAdopt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeysAdopt.ProtoReflect.Descriptor instead.
 func (*ZoneKeysAdopt) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{145}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *ZoneKeysAdopt) GetTld() string {
@@ -15579,7 +15709,7 @@ type NumbersRaise struct {
 
 func (x *NumbersRaise) Reset() {
 	*x = NumbersRaise{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15591,7 +15721,7 @@ func (x *NumbersRaise) String() string {
 func (*NumbersRaise) ProtoMessage() {}
 
 func (x *NumbersRaise) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15604,7 +15734,7 @@ func (x *NumbersRaise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NumbersRaise.ProtoReflect.Descriptor instead.
 func (*NumbersRaise) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{146}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *NumbersRaise) GetFloor() uint64 {
@@ -15643,7 +15773,7 @@ type PeriodsHold struct {
 
 func (x *PeriodsHold) Reset() {
 	*x = PeriodsHold{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15655,7 +15785,7 @@ func (x *PeriodsHold) String() string {
 func (*PeriodsHold) ProtoMessage() {}
 
 func (x *PeriodsHold) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15668,7 +15798,7 @@ func (x *PeriodsHold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeriodsHold.ProtoReflect.Descriptor instead.
 func (*PeriodsHold) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{147}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *PeriodsHold) GetFromMs() int64 {
@@ -15705,7 +15835,7 @@ type PeriodsResume struct {
 
 func (x *PeriodsResume) Reset() {
 	*x = PeriodsResume{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15717,7 +15847,7 @@ func (x *PeriodsResume) String() string {
 func (*PeriodsResume) ProtoMessage() {}
 
 func (x *PeriodsResume) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15730,7 +15860,7 @@ func (x *PeriodsResume) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeriodsResume.ProtoReflect.Descriptor instead.
 func (*PeriodsResume) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{148}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *PeriodsResume) GetInHours() uint32 {
@@ -15760,7 +15890,7 @@ type ImportedKey struct {
 
 func (x *ImportedKey) Reset() {
 	*x = ImportedKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15772,7 +15902,7 @@ func (x *ImportedKey) String() string {
 func (*ImportedKey) ProtoMessage() {}
 
 func (x *ImportedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15785,7 +15915,7 @@ func (x *ImportedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedKey.ProtoReflect.Descriptor instead.
 func (*ImportedKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{149}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *ImportedKey) GetId() string {
@@ -15827,7 +15957,7 @@ type ZoneKeyStep struct {
 
 func (x *ZoneKeyStep) Reset() {
 	*x = ZoneKeyStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15839,7 +15969,7 @@ func (x *ZoneKeyStep) String() string {
 func (*ZoneKeyStep) ProtoMessage() {}
 
 func (x *ZoneKeyStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15852,7 +15982,7 @@ func (x *ZoneKeyStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyStep.ProtoReflect.Descriptor instead.
 func (*ZoneKeyStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{150}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *ZoneKeyStep) GetTld() string {
@@ -15883,7 +16013,7 @@ type ZoneKeyMove struct {
 
 func (x *ZoneKeyMove) Reset() {
 	*x = ZoneKeyMove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15895,7 +16025,7 @@ func (x *ZoneKeyMove) String() string {
 func (*ZoneKeyMove) ProtoMessage() {}
 
 func (x *ZoneKeyMove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15908,7 +16038,7 @@ func (x *ZoneKeyMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyMove.ProtoReflect.Descriptor instead.
 func (*ZoneKeyMove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{151}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *ZoneKeyMove) GetId() string {
@@ -15950,7 +16080,7 @@ type ZoneKeyDSSeen struct {
 
 func (x *ZoneKeyDSSeen) Reset() {
 	*x = ZoneKeyDSSeen{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15962,7 +16092,7 @@ func (x *ZoneKeyDSSeen) String() string {
 func (*ZoneKeyDSSeen) ProtoMessage() {}
 
 func (x *ZoneKeyDSSeen) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15975,7 +16105,7 @@ func (x *ZoneKeyDSSeen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyDSSeen.ProtoReflect.Descriptor instead.
 func (*ZoneKeyDSSeen) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{152}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *ZoneKeyDSSeen) GetTld() string {
@@ -16003,7 +16133,7 @@ type ZoneDSMissing struct {
 
 func (x *ZoneDSMissing) Reset() {
 	*x = ZoneDSMissing{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16015,7 +16145,7 @@ func (x *ZoneDSMissing) String() string {
 func (*ZoneDSMissing) ProtoMessage() {}
 
 func (x *ZoneDSMissing) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16028,7 +16158,7 @@ func (x *ZoneDSMissing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneDSMissing.ProtoReflect.Descriptor instead.
 func (*ZoneDSMissing) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{153}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *ZoneDSMissing) GetTld() string {
@@ -16056,7 +16186,7 @@ type ZoneDSTTLSeen struct {
 
 func (x *ZoneDSTTLSeen) Reset() {
 	*x = ZoneDSTTLSeen{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16068,7 +16198,7 @@ func (x *ZoneDSTTLSeen) String() string {
 func (*ZoneDSTTLSeen) ProtoMessage() {}
 
 func (x *ZoneDSTTLSeen) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16081,7 +16211,7 @@ func (x *ZoneDSTTLSeen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneDSTTLSeen.ProtoReflect.Descriptor instead.
 func (*ZoneDSTTLSeen) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{154}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *ZoneDSTTLSeen) GetTld() string {
@@ -16112,7 +16242,7 @@ type ZoneWalked struct {
 
 func (x *ZoneWalked) Reset() {
 	*x = ZoneWalked{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16124,7 +16254,7 @@ func (x *ZoneWalked) String() string {
 func (*ZoneWalked) ProtoMessage() {}
 
 func (x *ZoneWalked) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16137,7 +16267,7 @@ func (x *ZoneWalked) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneWalked.ProtoReflect.Descriptor instead.
 func (*ZoneWalked) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{155}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *ZoneWalked) GetTld() string {
@@ -16172,7 +16302,7 @@ type ServerAddress struct {
 
 func (x *ServerAddress) Reset() {
 	*x = ServerAddress{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16184,7 +16314,7 @@ func (x *ServerAddress) String() string {
 func (*ServerAddress) ProtoMessage() {}
 
 func (x *ServerAddress) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16197,7 +16327,7 @@ func (x *ServerAddress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerAddress.ProtoReflect.Descriptor instead.
 func (*ServerAddress) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{156}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *ServerAddress) GetName() string {
@@ -16225,7 +16355,7 @@ type ZoneKeyRetire struct {
 
 func (x *ZoneKeyRetire) Reset() {
 	*x = ZoneKeyRetire{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16237,7 +16367,7 @@ func (x *ZoneKeyRetire) String() string {
 func (*ZoneKeyRetire) ProtoMessage() {}
 
 func (x *ZoneKeyRetire) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16250,7 +16380,7 @@ func (x *ZoneKeyRetire) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyRetire.ProtoReflect.Descriptor instead.
 func (*ZoneKeyRetire) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{157}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *ZoneKeyRetire) GetTld() string {
@@ -16281,7 +16411,7 @@ type ZoneHold struct {
 
 func (x *ZoneHold) Reset() {
 	*x = ZoneHold{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16293,7 +16423,7 @@ func (x *ZoneHold) String() string {
 func (*ZoneHold) ProtoMessage() {}
 
 func (x *ZoneHold) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16306,7 +16436,7 @@ func (x *ZoneHold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneHold.ProtoReflect.Descriptor instead.
 func (*ZoneHold) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{158}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *ZoneHold) GetTld() string {
@@ -16340,7 +16470,7 @@ type ZoneRelease struct {
 
 func (x *ZoneRelease) Reset() {
 	*x = ZoneRelease{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16352,7 +16482,7 @@ func (x *ZoneRelease) String() string {
 func (*ZoneRelease) ProtoMessage() {}
 
 func (x *ZoneRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16365,7 +16495,7 @@ func (x *ZoneRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneRelease.ProtoReflect.Descriptor instead.
 func (*ZoneRelease) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{159}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *ZoneRelease) GetTld() string {
@@ -16387,7 +16517,7 @@ type ZoneSerialRaise struct {
 
 func (x *ZoneSerialRaise) Reset() {
 	*x = ZoneSerialRaise{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16399,7 +16529,7 @@ func (x *ZoneSerialRaise) String() string {
 func (*ZoneSerialRaise) ProtoMessage() {}
 
 func (x *ZoneSerialRaise) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16412,7 +16542,7 @@ func (x *ZoneSerialRaise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSerialRaise.ProtoReflect.Descriptor instead.
 func (*ZoneSerialRaise) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{160}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *ZoneSerialRaise) GetTld() string {
@@ -16439,7 +16569,7 @@ type ZoneDSGone struct {
 
 func (x *ZoneDSGone) Reset() {
 	*x = ZoneDSGone{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16451,7 +16581,7 @@ func (x *ZoneDSGone) String() string {
 func (*ZoneDSGone) ProtoMessage() {}
 
 func (x *ZoneDSGone) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16464,7 +16594,7 @@ func (x *ZoneDSGone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneDSGone.ProtoReflect.Descriptor instead.
 func (*ZoneDSGone) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{161}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *ZoneDSGone) GetTld() string {
@@ -16485,7 +16615,7 @@ type ZoneKeyDSRemoved struct {
 
 func (x *ZoneKeyDSRemoved) Reset() {
 	*x = ZoneKeyDSRemoved{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16497,7 +16627,7 @@ func (x *ZoneKeyDSRemoved) String() string {
 func (*ZoneKeyDSRemoved) ProtoMessage() {}
 
 func (x *ZoneKeyDSRemoved) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16510,7 +16640,7 @@ func (x *ZoneKeyDSRemoved) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyDSRemoved.ProtoReflect.Descriptor instead.
 func (*ZoneKeyDSRemoved) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{162}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *ZoneKeyDSRemoved) GetTld() string {
@@ -16542,7 +16672,7 @@ type PremiumName struct {
 
 func (x *PremiumName) Reset() {
 	*x = PremiumName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16554,7 +16684,7 @@ func (x *PremiumName) String() string {
 func (*PremiumName) ProtoMessage() {}
 
 func (x *PremiumName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16567,7 +16697,7 @@ func (x *PremiumName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumName.ProtoReflect.Descriptor instead.
 func (*PremiumName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{163}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *PremiumName) GetLabel() string {
@@ -16616,7 +16746,7 @@ type PremiumLoad struct {
 
 func (x *PremiumLoad) Reset() {
 	*x = PremiumLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16628,7 +16758,7 @@ func (x *PremiumLoad) String() string {
 func (*PremiumLoad) ProtoMessage() {}
 
 func (x *PremiumLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16641,7 +16771,7 @@ func (x *PremiumLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumLoad.ProtoReflect.Descriptor instead.
 func (*PremiumLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{164}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *PremiumLoad) GetTld() string {
@@ -16668,7 +16798,7 @@ type PremiumRemove struct {
 
 func (x *PremiumRemove) Reset() {
 	*x = PremiumRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16680,7 +16810,7 @@ func (x *PremiumRemove) String() string {
 func (*PremiumRemove) ProtoMessage() {}
 
 func (x *PremiumRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16693,7 +16823,7 @@ func (x *PremiumRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumRemove.ProtoReflect.Descriptor instead.
 func (*PremiumRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{165}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *PremiumRemove) GetTld() string {
@@ -16722,7 +16852,7 @@ type IdentityNumber struct {
 
 func (x *IdentityNumber) Reset() {
 	*x = IdentityNumber{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16734,7 +16864,7 @@ func (x *IdentityNumber) String() string {
 func (*IdentityNumber) ProtoMessage() {}
 
 func (x *IdentityNumber) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16747,7 +16877,7 @@ func (x *IdentityNumber) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityNumber.ProtoReflect.Descriptor instead.
 func (*IdentityNumber) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{166}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *IdentityNumber) GetType() string {
@@ -16786,7 +16916,7 @@ type IDNTableLoad struct {
 
 func (x *IDNTableLoad) Reset() {
 	*x = IDNTableLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16798,7 +16928,7 @@ func (x *IDNTableLoad) String() string {
 func (*IDNTableLoad) ProtoMessage() {}
 
 func (x *IDNTableLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16811,7 +16941,7 @@ func (x *IDNTableLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IDNTableLoad.ProtoReflect.Descriptor instead.
 func (*IDNTableLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{167}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *IDNTableLoad) GetTag() string {
@@ -16859,7 +16989,7 @@ type IDNTableRemove struct {
 
 func (x *IDNTableRemove) Reset() {
 	*x = IDNTableRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16871,7 +17001,7 @@ func (x *IDNTableRemove) String() string {
 func (*IDNTableRemove) ProtoMessage() {}
 
 func (x *IDNTableRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16884,7 +17014,7 @@ func (x *IDNTableRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IDNTableRemove.ProtoReflect.Descriptor instead.
 func (*IDNTableRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{168}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *IDNTableRemove) GetTag() string {
@@ -16907,7 +17037,7 @@ type ReservedLoad struct {
 
 func (x *ReservedLoad) Reset() {
 	*x = ReservedLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16919,7 +17049,7 @@ func (x *ReservedLoad) String() string {
 func (*ReservedLoad) ProtoMessage() {}
 
 func (x *ReservedLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16932,7 +17062,7 @@ func (x *ReservedLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReservedLoad.ProtoReflect.Descriptor instead.
 func (*ReservedLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{169}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *ReservedLoad) GetTld() string {
@@ -16966,7 +17096,7 @@ type ReservedRemove struct {
 
 func (x *ReservedRemove) Reset() {
 	*x = ReservedRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16978,7 +17108,7 @@ func (x *ReservedRemove) String() string {
 func (*ReservedRemove) ProtoMessage() {}
 
 func (x *ReservedRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16991,7 +17121,7 @@ func (x *ReservedRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReservedRemove.ProtoReflect.Descriptor instead.
 func (*ReservedRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{170}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *ReservedRemove) GetTld() string {
@@ -17028,7 +17158,7 @@ type DSFollow struct {
 
 func (x *DSFollow) Reset() {
 	*x = DSFollow{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17040,7 +17170,7 @@ func (x *DSFollow) String() string {
 func (*DSFollow) ProtoMessage() {}
 
 func (x *DSFollow) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17053,7 +17183,7 @@ func (x *DSFollow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DSFollow.ProtoReflect.Descriptor instead.
 func (*DSFollow) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{171}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *DSFollow) GetName() string {
@@ -17117,7 +17247,7 @@ type DSRollback struct {
 
 func (x *DSRollback) Reset() {
 	*x = DSRollback{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17129,7 +17259,7 @@ func (x *DSRollback) String() string {
 func (*DSRollback) ProtoMessage() {}
 
 func (x *DSRollback) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17142,7 +17272,7 @@ func (x *DSRollback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DSRollback.ProtoReflect.Descriptor instead.
 func (*DSRollback) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{172}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *DSRollback) GetName() string {
@@ -17175,7 +17305,7 @@ type ServersFollow struct {
 
 func (x *ServersFollow) Reset() {
 	*x = ServersFollow{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17187,7 +17317,7 @@ func (x *ServersFollow) String() string {
 func (*ServersFollow) ProtoMessage() {}
 
 func (x *ServersFollow) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17200,7 +17330,7 @@ func (x *ServersFollow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServersFollow.ProtoReflect.Descriptor instead.
 func (*ServersFollow) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{173}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *ServersFollow) GetName() string {
@@ -17245,7 +17375,7 @@ type OwnRecord struct {
 
 func (x *OwnRecord) Reset() {
 	*x = OwnRecord{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17257,7 +17387,7 @@ func (x *OwnRecord) String() string {
 func (*OwnRecord) ProtoMessage() {}
 
 func (x *OwnRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17270,7 +17400,7 @@ func (x *OwnRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnRecord.ProtoReflect.Descriptor instead.
 func (*OwnRecord) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{174}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *OwnRecord) GetName() string {
@@ -17306,7 +17436,7 @@ type ParkingPolicy struct {
 
 func (x *ParkingPolicy) Reset() {
 	*x = ParkingPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17318,7 +17448,7 @@ func (x *ParkingPolicy) String() string {
 func (*ParkingPolicy) ProtoMessage() {}
 
 func (x *ParkingPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17331,7 +17461,7 @@ func (x *ParkingPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ParkingPolicy.ProtoReflect.Descriptor instead.
 func (*ParkingPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{175}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *ParkingPolicy) GetAddresses() [][]byte {
@@ -17359,7 +17489,7 @@ type ApexServer struct {
 
 func (x *ApexServer) Reset() {
 	*x = ApexServer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17371,7 +17501,7 @@ func (x *ApexServer) String() string {
 func (*ApexServer) ProtoMessage() {}
 
 func (x *ApexServer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17384,7 +17514,7 @@ func (x *ApexServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApexServer.ProtoReflect.Descriptor instead.
 func (*ApexServer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{176}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *ApexServer) GetName() string {
@@ -17417,7 +17547,7 @@ type PostalInfo struct {
 
 func (x *PostalInfo) Reset() {
 	*x = PostalInfo{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17429,7 +17559,7 @@ func (x *PostalInfo) String() string {
 func (*PostalInfo) ProtoMessage() {}
 
 func (x *PostalInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17442,7 +17572,7 @@ func (x *PostalInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostalInfo.ProtoReflect.Descriptor instead.
 func (*PostalInfo) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{177}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *PostalInfo) GetType() string {
@@ -17511,7 +17641,7 @@ type Phone struct {
 
 func (x *Phone) Reset() {
 	*x = Phone{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17523,7 +17653,7 @@ func (x *Phone) String() string {
 func (*Phone) ProtoMessage() {}
 
 func (x *Phone) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17536,7 +17666,7 @@ func (x *Phone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Phone.ProtoReflect.Descriptor instead.
 func (*Phone) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{178}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *Phone) GetNumber() string {
@@ -17563,7 +17693,7 @@ type Disclose struct {
 
 func (x *Disclose) Reset() {
 	*x = Disclose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17575,7 +17705,7 @@ func (x *Disclose) String() string {
 func (*Disclose) ProtoMessage() {}
 
 func (x *Disclose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17588,7 +17718,7 @@ func (x *Disclose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disclose.ProtoReflect.Descriptor instead.
 func (*Disclose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{179}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *Disclose) GetFlag() bool {
@@ -17620,7 +17750,7 @@ type AuthInfo struct {
 
 func (x *AuthInfo) Reset() {
 	*x = AuthInfo{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17632,7 +17762,7 @@ func (x *AuthInfo) String() string {
 func (*AuthInfo) ProtoMessage() {}
 
 func (x *AuthInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17645,7 +17775,7 @@ func (x *AuthInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthInfo.ProtoReflect.Descriptor instead.
 func (*AuthInfo) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{180}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *AuthInfo) GetSalt() []byte {
@@ -17688,7 +17818,7 @@ type AuthInfoFailure struct {
 
 func (x *AuthInfoFailure) Reset() {
 	*x = AuthInfoFailure{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17700,7 +17830,7 @@ func (x *AuthInfoFailure) String() string {
 func (*AuthInfoFailure) ProtoMessage() {}
 
 func (x *AuthInfoFailure) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17713,7 +17843,7 @@ func (x *AuthInfoFailure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthInfoFailure.ProtoReflect.Descriptor instead.
 func (*AuthInfoFailure) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{181}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *AuthInfoFailure) GetRoid() string {
@@ -17746,7 +17876,7 @@ type ContactCreate struct {
 
 func (x *ContactCreate) Reset() {
 	*x = ContactCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17758,7 +17888,7 @@ func (x *ContactCreate) String() string {
 func (*ContactCreate) ProtoMessage() {}
 
 func (x *ContactCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17771,7 +17901,7 @@ func (x *ContactCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactCreate.ProtoReflect.Descriptor instead.
 func (*ContactCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{182}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *ContactCreate) GetId() string {
@@ -17898,7 +18028,7 @@ type ContactUpdate struct {
 
 func (x *ContactUpdate) Reset() {
 	*x = ContactUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17910,7 +18040,7 @@ func (x *ContactUpdate) String() string {
 func (*ContactUpdate) ProtoMessage() {}
 
 func (x *ContactUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17923,7 +18053,7 @@ func (x *ContactUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactUpdate.ProtoReflect.Descriptor instead.
 func (*ContactUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{183}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *ContactUpdate) GetId() string {
@@ -18060,7 +18190,7 @@ type PostalInfoChange struct {
 
 func (x *PostalInfoChange) Reset() {
 	*x = PostalInfoChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18072,7 +18202,7 @@ func (x *PostalInfoChange) String() string {
 func (*PostalInfoChange) ProtoMessage() {}
 
 func (x *PostalInfoChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18085,7 +18215,7 @@ func (x *PostalInfoChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostalInfoChange.ProtoReflect.Descriptor instead.
 func (*PostalInfoChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{184}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *PostalInfoChange) GetType() string {
@@ -18136,7 +18266,7 @@ type Address struct {
 
 func (x *Address) Reset() {
 	*x = Address{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18148,7 +18278,7 @@ func (x *Address) String() string {
 func (*Address) ProtoMessage() {}
 
 func (x *Address) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18161,7 +18291,7 @@ func (x *Address) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Address.ProtoReflect.Descriptor instead.
 func (*Address) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{185}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *Address) GetStreet() []string {
@@ -18208,7 +18338,7 @@ type ContactDelete struct {
 
 func (x *ContactDelete) Reset() {
 	*x = ContactDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18220,7 +18350,7 @@ func (x *ContactDelete) String() string {
 func (*ContactDelete) ProtoMessage() {}
 
 func (x *ContactDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18233,7 +18363,7 @@ func (x *ContactDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactDelete.ProtoReflect.Descriptor instead.
 func (*ContactDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{186}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *ContactDelete) GetId() string {
@@ -18257,7 +18387,7 @@ type HostCreate struct {
 
 func (x *HostCreate) Reset() {
 	*x = HostCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18269,7 +18399,7 @@ func (x *HostCreate) String() string {
 func (*HostCreate) ProtoMessage() {}
 
 func (x *HostCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18282,7 +18412,7 @@ func (x *HostCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostCreate.ProtoReflect.Descriptor instead.
 func (*HostCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{187}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *HostCreate) GetName() string {
@@ -18340,7 +18470,7 @@ type HostUpdate struct {
 
 func (x *HostUpdate) Reset() {
 	*x = HostUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18352,7 +18482,7 @@ func (x *HostUpdate) String() string {
 func (*HostUpdate) ProtoMessage() {}
 
 func (x *HostUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18365,7 +18495,7 @@ func (x *HostUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostUpdate.ProtoReflect.Descriptor instead.
 func (*HostUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{188}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *HostUpdate) GetName() string {
@@ -18447,7 +18577,7 @@ type HostDelete struct {
 
 func (x *HostDelete) Reset() {
 	*x = HostDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18459,7 +18589,7 @@ func (x *HostDelete) String() string {
 func (*HostDelete) ProtoMessage() {}
 
 func (x *HostDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18472,7 +18602,7 @@ func (x *HostDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostDelete.ProtoReflect.Descriptor instead.
 func (*HostDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{189}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *HostDelete) GetName() string {
@@ -18493,7 +18623,7 @@ type HostReturn struct {
 
 func (x *HostReturn) Reset() {
 	*x = HostReturn{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18505,7 +18635,7 @@ func (x *HostReturn) String() string {
 func (*HostReturn) ProtoMessage() {}
 
 func (x *HostReturn) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18518,7 +18648,7 @@ func (x *HostReturn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostReturn.ProtoReflect.Descriptor instead.
 func (*HostReturn) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{190}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *HostReturn) GetName() string {
@@ -18539,7 +18669,7 @@ type DomainContact struct {
 
 func (x *DomainContact) Reset() {
 	*x = DomainContact{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18551,7 +18681,7 @@ func (x *DomainContact) String() string {
 func (*DomainContact) ProtoMessage() {}
 
 func (x *DomainContact) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18564,7 +18694,7 @@ func (x *DomainContact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainContact.ProtoReflect.Descriptor instead.
 func (*DomainContact) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{191}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *DomainContact) GetRole() string {
@@ -18596,7 +18726,7 @@ type DelegationSigner struct {
 
 func (x *DelegationSigner) Reset() {
 	*x = DelegationSigner{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18608,7 +18738,7 @@ func (x *DelegationSigner) String() string {
 func (*DelegationSigner) ProtoMessage() {}
 
 func (x *DelegationSigner) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18621,7 +18751,7 @@ func (x *DelegationSigner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationSigner.ProtoReflect.Descriptor instead.
 func (*DelegationSigner) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{192}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *DelegationSigner) GetKeyTag() uint32 {
@@ -18672,7 +18802,7 @@ type PublicKey struct {
 
 func (x *PublicKey) Reset() {
 	*x = PublicKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18684,7 +18814,7 @@ func (x *PublicKey) String() string {
 func (*PublicKey) ProtoMessage() {}
 
 func (x *PublicKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18697,7 +18827,7 @@ func (x *PublicKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicKey.ProtoReflect.Descriptor instead.
 func (*PublicKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{193}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *PublicKey) GetFlags() uint32 {
@@ -18740,7 +18870,7 @@ type HostAttribute struct {
 
 func (x *HostAttribute) Reset() {
 	*x = HostAttribute{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18752,7 +18882,7 @@ func (x *HostAttribute) String() string {
 func (*HostAttribute) ProtoMessage() {}
 
 func (x *HostAttribute) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18765,7 +18895,7 @@ func (x *HostAttribute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostAttribute.ProtoReflect.Descriptor instead.
 func (*HostAttribute) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{194}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *HostAttribute) GetName() string {
@@ -18817,7 +18947,7 @@ type DomainCreate struct {
 
 func (x *DomainCreate) Reset() {
 	*x = DomainCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18829,7 +18959,7 @@ func (x *DomainCreate) String() string {
 func (*DomainCreate) ProtoMessage() {}
 
 func (x *DomainCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18842,7 +18972,7 @@ func (x *DomainCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainCreate.ProtoReflect.Descriptor instead.
 func (*DomainCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{195}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{197}
 }
 
 func (x *DomainCreate) GetName() string {
@@ -19019,7 +19149,7 @@ type DomainUpdate struct {
 
 func (x *DomainUpdate) Reset() {
 	*x = DomainUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19031,7 +19161,7 @@ func (x *DomainUpdate) String() string {
 func (*DomainUpdate) ProtoMessage() {}
 
 func (x *DomainUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19044,7 +19174,7 @@ func (x *DomainUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainUpdate.ProtoReflect.Descriptor instead.
 func (*DomainUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{196}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *DomainUpdate) GetName() string {
@@ -19203,7 +19333,7 @@ type DomainDelete struct {
 
 func (x *DomainDelete) Reset() {
 	*x = DomainDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19215,7 +19345,7 @@ func (x *DomainDelete) String() string {
 func (*DomainDelete) ProtoMessage() {}
 
 func (x *DomainDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19228,7 +19358,7 @@ func (x *DomainDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainDelete.ProtoReflect.Descriptor instead.
 func (*DomainDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{197}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *DomainDelete) GetName() string {
@@ -19252,7 +19382,7 @@ type DomainRenew struct {
 
 func (x *DomainRenew) Reset() {
 	*x = DomainRenew{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19264,7 +19394,7 @@ func (x *DomainRenew) String() string {
 func (*DomainRenew) ProtoMessage() {}
 
 func (x *DomainRenew) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19277,7 +19407,7 @@ func (x *DomainRenew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRenew.ProtoReflect.Descriptor instead.
 func (*DomainRenew) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{198}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *DomainRenew) GetName() string {
@@ -19320,7 +19450,7 @@ type Fee struct {
 
 func (x *Fee) Reset() {
 	*x = Fee{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19332,7 +19462,7 @@ func (x *Fee) String() string {
 func (*Fee) ProtoMessage() {}
 
 func (x *Fee) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19345,7 +19475,7 @@ func (x *Fee) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fee.ProtoReflect.Descriptor instead.
 func (*Fee) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{199}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *Fee) GetAmountMinor() int64 {
@@ -19373,7 +19503,7 @@ type DomainRestoreRequest struct {
 
 func (x *DomainRestoreRequest) Reset() {
 	*x = DomainRestoreRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19385,7 +19515,7 @@ func (x *DomainRestoreRequest) String() string {
 func (*DomainRestoreRequest) ProtoMessage() {}
 
 func (x *DomainRestoreRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19398,7 +19528,7 @@ func (x *DomainRestoreRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRestoreRequest.ProtoReflect.Descriptor instead.
 func (*DomainRestoreRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{200}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *DomainRestoreRequest) GetName() string {
@@ -19432,7 +19562,7 @@ type DomainRestoreReport struct {
 
 func (x *DomainRestoreReport) Reset() {
 	*x = DomainRestoreReport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19444,7 +19574,7 @@ func (x *DomainRestoreReport) String() string {
 func (*DomainRestoreReport) ProtoMessage() {}
 
 func (x *DomainRestoreReport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19457,7 +19587,7 @@ func (x *DomainRestoreReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRestoreReport.ProtoReflect.Descriptor instead.
 func (*DomainRestoreReport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{201}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{203}
 }
 
 func (x *DomainRestoreReport) GetName() string {
@@ -19530,7 +19660,7 @@ type Case struct {
 
 func (x *Case) Reset() {
 	*x = Case{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19542,7 +19672,7 @@ func (x *Case) String() string {
 func (*Case) ProtoMessage() {}
 
 func (x *Case) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19555,7 +19685,7 @@ func (x *Case) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Case.ProtoReflect.Descriptor instead.
 func (*Case) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{202}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *Case) GetType() string {
@@ -19592,7 +19722,7 @@ type DomainServerUpdate struct {
 
 func (x *DomainServerUpdate) Reset() {
 	*x = DomainServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19604,7 +19734,7 @@ func (x *DomainServerUpdate) String() string {
 func (*DomainServerUpdate) ProtoMessage() {}
 
 func (x *DomainServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19617,7 +19747,7 @@ func (x *DomainServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerUpdate.ProtoReflect.Descriptor instead.
 func (*DomainServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{203}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{205}
 }
 
 func (x *DomainServerUpdate) GetName() string {
@@ -19662,7 +19792,7 @@ type DomainServerTransfer struct {
 
 func (x *DomainServerTransfer) Reset() {
 	*x = DomainServerTransfer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19674,7 +19804,7 @@ func (x *DomainServerTransfer) String() string {
 func (*DomainServerTransfer) ProtoMessage() {}
 
 func (x *DomainServerTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19687,7 +19817,7 @@ func (x *DomainServerTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerTransfer.ProtoReflect.Descriptor instead.
 func (*DomainServerTransfer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{204}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *DomainServerTransfer) GetName() string {
@@ -19731,7 +19861,7 @@ type DomainServerDelete struct {
 
 func (x *DomainServerDelete) Reset() {
 	*x = DomainServerDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19743,7 +19873,7 @@ func (x *DomainServerDelete) String() string {
 func (*DomainServerDelete) ProtoMessage() {}
 
 func (x *DomainServerDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19756,7 +19886,7 @@ func (x *DomainServerDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerDelete.ProtoReflect.Descriptor instead.
 func (*DomainServerDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{205}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{207}
 }
 
 func (x *DomainServerDelete) GetName() string {
@@ -19791,7 +19921,7 @@ type DomainServerRestore struct {
 
 func (x *DomainServerRestore) Reset() {
 	*x = DomainServerRestore{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19803,7 +19933,7 @@ func (x *DomainServerRestore) String() string {
 func (*DomainServerRestore) ProtoMessage() {}
 
 func (x *DomainServerRestore) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19816,7 +19946,7 @@ func (x *DomainServerRestore) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerRestore.ProtoReflect.Descriptor instead.
 func (*DomainServerRestore) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{206}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *DomainServerRestore) GetName() string {
@@ -19848,7 +19978,7 @@ type DomainServerRenew struct {
 
 func (x *DomainServerRenew) Reset() {
 	*x = DomainServerRenew{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19860,7 +19990,7 @@ func (x *DomainServerRenew) String() string {
 func (*DomainServerRenew) ProtoMessage() {}
 
 func (x *DomainServerRenew) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19873,7 +20003,7 @@ func (x *DomainServerRenew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerRenew.ProtoReflect.Descriptor instead.
 func (*DomainServerRenew) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{207}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{209}
 }
 
 func (x *DomainServerRenew) GetName() string {
@@ -19921,7 +20051,7 @@ type DomainServerSet struct {
 
 func (x *DomainServerSet) Reset() {
 	*x = DomainServerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19933,7 +20063,7 @@ func (x *DomainServerSet) String() string {
 func (*DomainServerSet) ProtoMessage() {}
 
 func (x *DomainServerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19946,7 +20076,7 @@ func (x *DomainServerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerSet.ProtoReflect.Descriptor instead.
 func (*DomainServerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{208}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{210}
 }
 
 func (x *DomainServerSet) GetName() string {
@@ -20000,7 +20130,7 @@ type NameServerSet struct {
 
 func (x *NameServerSet) Reset() {
 	*x = NameServerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20012,7 +20142,7 @@ func (x *NameServerSet) String() string {
 func (*NameServerSet) ProtoMessage() {}
 
 func (x *NameServerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20025,7 +20155,7 @@ func (x *NameServerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NameServerSet.ProtoReflect.Descriptor instead.
 func (*NameServerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{209}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{211}
 }
 
 func (x *NameServerSet) GetNames() []string {
@@ -20044,7 +20174,7 @@ type DelegationSignerSet struct {
 
 func (x *DelegationSignerSet) Reset() {
 	*x = DelegationSignerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20056,7 +20186,7 @@ func (x *DelegationSignerSet) String() string {
 func (*DelegationSignerSet) ProtoMessage() {}
 
 func (x *DelegationSignerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20069,7 +20199,7 @@ func (x *DelegationSignerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationSignerSet.ProtoReflect.Descriptor instead.
 func (*DelegationSignerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{210}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{212}
 }
 
 func (x *DelegationSignerSet) GetRecords() []*DelegationSigner {
@@ -20095,7 +20225,7 @@ type RegistrarMove struct {
 
 func (x *RegistrarMove) Reset() {
 	*x = RegistrarMove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20107,7 +20237,7 @@ func (x *RegistrarMove) String() string {
 func (*RegistrarMove) ProtoMessage() {}
 
 func (x *RegistrarMove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20120,7 +20250,7 @@ func (x *RegistrarMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarMove.ProtoReflect.Descriptor instead.
 func (*RegistrarMove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{211}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{213}
 }
 
 func (x *RegistrarMove) GetId() string {
@@ -20178,7 +20308,7 @@ type PlanAction struct {
 
 func (x *PlanAction) Reset() {
 	*x = PlanAction{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20190,7 +20320,7 @@ func (x *PlanAction) String() string {
 func (*PlanAction) ProtoMessage() {}
 
 func (x *PlanAction) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20203,7 +20333,7 @@ func (x *PlanAction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanAction.ProtoReflect.Descriptor instead.
 func (*PlanAction) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{212}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{214}
 }
 
 func (x *PlanAction) GetBody() isPlanAction_Body {
@@ -20352,7 +20482,7 @@ type Undo struct {
 
 func (x *Undo) Reset() {
 	*x = Undo{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20364,7 +20494,7 @@ func (x *Undo) String() string {
 func (*Undo) ProtoMessage() {}
 
 func (x *Undo) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20377,7 +20507,7 @@ func (x *Undo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Undo.ProtoReflect.Descriptor instead.
 func (*Undo) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{213}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *Undo) GetActor() string {
@@ -20420,7 +20550,7 @@ type PlanItem struct {
 
 func (x *PlanItem) Reset() {
 	*x = PlanItem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20432,7 +20562,7 @@ func (x *PlanItem) String() string {
 func (*PlanItem) ProtoMessage() {}
 
 func (x *PlanItem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20445,7 +20575,7 @@ func (x *PlanItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanItem.ProtoReflect.Descriptor instead.
 func (*PlanItem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{214}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *PlanItem) GetKind() uint32 {
@@ -20507,7 +20637,7 @@ type LogPlace struct {
 
 func (x *LogPlace) Reset() {
 	*x = LogPlace{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20519,7 +20649,7 @@ func (x *LogPlace) String() string {
 func (*LogPlace) ProtoMessage() {}
 
 func (x *LogPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20532,7 +20662,7 @@ func (x *LogPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogPlace.ProtoReflect.Descriptor instead.
 func (*LogPlace) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{215}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{217}
 }
 
 func (x *LogPlace) GetIndex() uint64 {
@@ -20561,7 +20691,7 @@ type UndoPart struct {
 
 func (x *UndoPart) Reset() {
 	*x = UndoPart{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20573,7 +20703,7 @@ func (x *UndoPart) String() string {
 func (*UndoPart) ProtoMessage() {}
 
 func (x *UndoPart) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20586,7 +20716,7 @@ func (x *UndoPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UndoPart.ProtoReflect.Descriptor instead.
 func (*UndoPart) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{216}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{218}
 }
 
 func (x *UndoPart) GetPart() string {
@@ -20624,7 +20754,7 @@ type PlanRemark struct {
 
 func (x *PlanRemark) Reset() {
 	*x = PlanRemark{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20636,7 +20766,7 @@ func (x *PlanRemark) String() string {
 func (*PlanRemark) ProtoMessage() {}
 
 func (x *PlanRemark) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20649,7 +20779,7 @@ func (x *PlanRemark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanRemark.ProtoReflect.Descriptor instead.
 func (*PlanRemark) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{217}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{219}
 }
 
 func (x *PlanRemark) GetPart() string {
@@ -20685,7 +20815,7 @@ type PlanAdd struct {
 
 func (x *PlanAdd) Reset() {
 	*x = PlanAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20697,7 +20827,7 @@ func (x *PlanAdd) String() string {
 func (*PlanAdd) ProtoMessage() {}
 
 func (x *PlanAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20710,7 +20840,7 @@ func (x *PlanAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanAdd.ProtoReflect.Descriptor instead.
 func (*PlanAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{218}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{220}
 }
 
 func (x *PlanAdd) GetPlan() uint64 {
@@ -20752,7 +20882,7 @@ type PlanStart struct {
 
 func (x *PlanStart) Reset() {
 	*x = PlanStart{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20764,7 +20894,7 @@ func (x *PlanStart) String() string {
 func (*PlanStart) ProtoMessage() {}
 
 func (x *PlanStart) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20777,7 +20907,7 @@ func (x *PlanStart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanStart.ProtoReflect.Descriptor instead.
 func (*PlanStart) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{219}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{221}
 }
 
 func (x *PlanStart) GetPlan() uint64 {
@@ -20831,7 +20961,7 @@ type PlanStop struct {
 
 func (x *PlanStop) Reset() {
 	*x = PlanStop{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20843,7 +20973,7 @@ func (x *PlanStop) String() string {
 func (*PlanStop) ProtoMessage() {}
 
 func (x *PlanStop) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20856,7 +20986,7 @@ func (x *PlanStop) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanStop.ProtoReflect.Descriptor instead.
 func (*PlanStop) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{220}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{222}
 }
 
 func (x *PlanStop) GetPlan() uint64 {
@@ -20876,7 +21006,7 @@ type SurgeDismiss struct {
 
 func (x *SurgeDismiss) Reset() {
 	*x = SurgeDismiss{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20888,7 +21018,7 @@ func (x *SurgeDismiss) String() string {
 func (*SurgeDismiss) ProtoMessage() {}
 
 func (x *SurgeDismiss) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20901,7 +21031,7 @@ func (x *SurgeDismiss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SurgeDismiss.ProtoReflect.Descriptor instead.
 func (*SurgeDismiss) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{221}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{223}
 }
 
 func (x *SurgeDismiss) GetRegistrar() string {
@@ -20923,7 +21053,7 @@ type HostServerUpdate struct {
 
 func (x *HostServerUpdate) Reset() {
 	*x = HostServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20935,7 +21065,7 @@ func (x *HostServerUpdate) String() string {
 func (*HostServerUpdate) ProtoMessage() {}
 
 func (x *HostServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20948,7 +21078,7 @@ func (x *HostServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostServerUpdate.ProtoReflect.Descriptor instead.
 func (*HostServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{222}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{224}
 }
 
 func (x *HostServerUpdate) GetName() string {
@@ -20991,7 +21121,7 @@ type ContactServerUpdate struct {
 
 func (x *ContactServerUpdate) Reset() {
 	*x = ContactServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21003,7 +21133,7 @@ func (x *ContactServerUpdate) String() string {
 func (*ContactServerUpdate) ProtoMessage() {}
 
 func (x *ContactServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21016,7 +21146,7 @@ func (x *ContactServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactServerUpdate.ProtoReflect.Descriptor instead.
 func (*ContactServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{223}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{225}
 }
 
 func (x *ContactServerUpdate) GetId() string {
@@ -21060,7 +21190,7 @@ type TTL struct {
 
 func (x *TTL) Reset() {
 	*x = TTL{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21072,7 +21202,7 @@ func (x *TTL) String() string {
 func (*TTL) ProtoMessage() {}
 
 func (x *TTL) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21085,7 +21215,7 @@ func (x *TTL) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TTL.ProtoReflect.Descriptor instead.
 func (*TTL) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{224}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{226}
 }
 
 func (x *TTL) GetType() string {
@@ -21117,7 +21247,7 @@ type TTLBounds struct {
 
 func (x *TTLBounds) Reset() {
 	*x = TTLBounds{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21129,7 +21259,7 @@ func (x *TTLBounds) String() string {
 func (*TTLBounds) ProtoMessage() {}
 
 func (x *TTLBounds) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21142,7 +21272,7 @@ func (x *TTLBounds) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TTLBounds.ProtoReflect.Descriptor instead.
 func (*TTLBounds) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{225}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{227}
 }
 
 func (x *TTLBounds) GetType() string {
@@ -21185,7 +21315,7 @@ type AdditionalEmail struct {
 
 func (x *AdditionalEmail) Reset() {
 	*x = AdditionalEmail{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21197,7 +21327,7 @@ func (x *AdditionalEmail) String() string {
 func (*AdditionalEmail) ProtoMessage() {}
 
 func (x *AdditionalEmail) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21210,7 +21340,7 @@ func (x *AdditionalEmail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdditionalEmail.ProtoReflect.Descriptor instead.
 func (*AdditionalEmail) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{226}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{228}
 }
 
 func (x *AdditionalEmail) GetAddress() string {
@@ -21241,7 +21371,7 @@ type AuthProof struct {
 
 func (x *AuthProof) Reset() {
 	*x = AuthProof{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21253,7 +21383,7 @@ func (x *AuthProof) String() string {
 func (*AuthProof) ProtoMessage() {}
 
 func (x *AuthProof) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21266,7 +21396,7 @@ func (x *AuthProof) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthProof.ProtoReflect.Descriptor instead.
 func (*AuthProof) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{227}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{229}
 }
 
 func (x *AuthProof) GetRoid() string {
@@ -21304,7 +21434,7 @@ type DomainTransferRequest struct {
 
 func (x *DomainTransferRequest) Reset() {
 	*x = DomainTransferRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21316,7 +21446,7 @@ func (x *DomainTransferRequest) String() string {
 func (*DomainTransferRequest) ProtoMessage() {}
 
 func (x *DomainTransferRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21329,7 +21459,7 @@ func (x *DomainTransferRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferRequest.ProtoReflect.Descriptor instead.
 func (*DomainTransferRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{228}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{230}
 }
 
 func (x *DomainTransferRequest) GetName() string {
@@ -21376,7 +21506,7 @@ type DomainTransferApprove struct {
 
 func (x *DomainTransferApprove) Reset() {
 	*x = DomainTransferApprove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21388,7 +21518,7 @@ func (x *DomainTransferApprove) String() string {
 func (*DomainTransferApprove) ProtoMessage() {}
 
 func (x *DomainTransferApprove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21401,7 +21531,7 @@ func (x *DomainTransferApprove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferApprove.ProtoReflect.Descriptor instead.
 func (*DomainTransferApprove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{229}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{231}
 }
 
 func (x *DomainTransferApprove) GetName() string {
@@ -21420,7 +21550,7 @@ type DomainTransferReject struct {
 
 func (x *DomainTransferReject) Reset() {
 	*x = DomainTransferReject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21432,7 +21562,7 @@ func (x *DomainTransferReject) String() string {
 func (*DomainTransferReject) ProtoMessage() {}
 
 func (x *DomainTransferReject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21445,7 +21575,7 @@ func (x *DomainTransferReject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferReject.ProtoReflect.Descriptor instead.
 func (*DomainTransferReject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{230}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{232}
 }
 
 func (x *DomainTransferReject) GetName() string {
@@ -21464,7 +21594,7 @@ type DomainTransferCancel struct {
 
 func (x *DomainTransferCancel) Reset() {
 	*x = DomainTransferCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21476,7 +21606,7 @@ func (x *DomainTransferCancel) String() string {
 func (*DomainTransferCancel) ProtoMessage() {}
 
 func (x *DomainTransferCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21489,7 +21619,7 @@ func (x *DomainTransferCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferCancel.ProtoReflect.Descriptor instead.
 func (*DomainTransferCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{231}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{233}
 }
 
 func (x *DomainTransferCancel) GetName() string {
@@ -21509,7 +21639,7 @@ type ContactTransferRequest struct {
 
 func (x *ContactTransferRequest) Reset() {
 	*x = ContactTransferRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21521,7 +21651,7 @@ func (x *ContactTransferRequest) String() string {
 func (*ContactTransferRequest) ProtoMessage() {}
 
 func (x *ContactTransferRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21534,7 +21664,7 @@ func (x *ContactTransferRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferRequest.ProtoReflect.Descriptor instead.
 func (*ContactTransferRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{232}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{234}
 }
 
 func (x *ContactTransferRequest) GetId() string {
@@ -21560,7 +21690,7 @@ type ContactTransferApprove struct {
 
 func (x *ContactTransferApprove) Reset() {
 	*x = ContactTransferApprove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21572,7 +21702,7 @@ func (x *ContactTransferApprove) String() string {
 func (*ContactTransferApprove) ProtoMessage() {}
 
 func (x *ContactTransferApprove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21585,7 +21715,7 @@ func (x *ContactTransferApprove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferApprove.ProtoReflect.Descriptor instead.
 func (*ContactTransferApprove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{233}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{235}
 }
 
 func (x *ContactTransferApprove) GetId() string {
@@ -21604,7 +21734,7 @@ type ContactTransferReject struct {
 
 func (x *ContactTransferReject) Reset() {
 	*x = ContactTransferReject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21616,7 +21746,7 @@ func (x *ContactTransferReject) String() string {
 func (*ContactTransferReject) ProtoMessage() {}
 
 func (x *ContactTransferReject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21629,7 +21759,7 @@ func (x *ContactTransferReject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferReject.ProtoReflect.Descriptor instead.
 func (*ContactTransferReject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{234}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{236}
 }
 
 func (x *ContactTransferReject) GetId() string {
@@ -21648,7 +21778,7 @@ type ContactTransferCancel struct {
 
 func (x *ContactTransferCancel) Reset() {
 	*x = ContactTransferCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21660,7 +21790,7 @@ func (x *ContactTransferCancel) String() string {
 func (*ContactTransferCancel) ProtoMessage() {}
 
 func (x *ContactTransferCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21673,7 +21803,7 @@ func (x *ContactTransferCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferCancel.ProtoReflect.Descriptor instead.
 func (*ContactTransferCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{235}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{237}
 }
 
 func (x *ContactTransferCancel) GetId() string {
@@ -21700,7 +21830,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21712,7 +21842,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21725,7 +21855,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{236}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{238}
 }
 
 func (x *Transfer) GetStatus() uint32 {
@@ -21782,7 +21912,7 @@ type PollAck struct {
 
 func (x *PollAck) Reset() {
 	*x = PollAck{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21794,7 +21924,7 @@ func (x *PollAck) String() string {
 func (*PollAck) ProtoMessage() {}
 
 func (x *PollAck) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21807,7 +21937,7 @@ func (x *PollAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PollAck.ProtoReflect.Descriptor instead.
 func (*PollAck) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{237}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{239}
 }
 
 func (x *PollAck) GetSequence() uint64 {
@@ -21847,7 +21977,7 @@ type ZonePublish struct {
 
 func (x *ZonePublish) Reset() {
 	*x = ZonePublish{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21859,7 +21989,7 @@ func (x *ZonePublish) String() string {
 func (*ZonePublish) ProtoMessage() {}
 
 func (x *ZonePublish) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21872,7 +22002,7 @@ func (x *ZonePublish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZonePublish.ProtoReflect.Descriptor instead.
 func (*ZonePublish) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{238}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{240}
 }
 
 func (x *ZonePublish) GetTld() string {
@@ -21954,7 +22084,7 @@ type OwnerChange struct {
 
 func (x *OwnerChange) Reset() {
 	*x = OwnerChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21966,7 +22096,7 @@ func (x *OwnerChange) String() string {
 func (*OwnerChange) ProtoMessage() {}
 
 func (x *OwnerChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21979,7 +22109,7 @@ func (x *OwnerChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnerChange.ProtoReflect.Descriptor instead.
 func (*OwnerChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{239}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{241}
 }
 
 func (x *OwnerChange) GetOwner() string {
@@ -22043,7 +22173,7 @@ type OrgLink struct {
 
 func (x *OrgLink) Reset() {
 	*x = OrgLink{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22055,7 +22185,7 @@ func (x *OrgLink) String() string {
 func (*OrgLink) ProtoMessage() {}
 
 func (x *OrgLink) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22068,7 +22198,7 @@ func (x *OrgLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgLink.ProtoReflect.Descriptor instead.
 func (*OrgLink) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{240}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{242}
 }
 
 func (x *OrgLink) GetRole() string {
@@ -22097,7 +22227,7 @@ type OrgRole struct {
 
 func (x *OrgRole) Reset() {
 	*x = OrgRole{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22109,7 +22239,7 @@ func (x *OrgRole) String() string {
 func (*OrgRole) ProtoMessage() {}
 
 func (x *OrgRole) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22122,7 +22252,7 @@ func (x *OrgRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgRole.ProtoReflect.Descriptor instead.
 func (*OrgRole) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{241}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{243}
 }
 
 func (x *OrgRole) GetType() string {
@@ -22159,7 +22289,7 @@ type OrgContact struct {
 
 func (x *OrgContact) Reset() {
 	*x = OrgContact{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22171,7 +22301,7 @@ func (x *OrgContact) String() string {
 func (*OrgContact) ProtoMessage() {}
 
 func (x *OrgContact) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22184,7 +22314,7 @@ func (x *OrgContact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgContact.ProtoReflect.Descriptor instead.
 func (*OrgContact) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{242}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{244}
 }
 
 func (x *OrgContact) GetType() string {
@@ -22229,7 +22359,7 @@ type OrgCreate struct {
 
 func (x *OrgCreate) Reset() {
 	*x = OrgCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[245]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22241,7 +22371,7 @@ func (x *OrgCreate) String() string {
 func (*OrgCreate) ProtoMessage() {}
 
 func (x *OrgCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[245]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22254,7 +22384,7 @@ func (x *OrgCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgCreate.ProtoReflect.Descriptor instead.
 func (*OrgCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{243}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{245}
 }
 
 func (x *OrgCreate) GetId() string {
@@ -22359,7 +22489,7 @@ type OrgUpdate struct {
 
 func (x *OrgUpdate) Reset() {
 	*x = OrgUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[246]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22371,7 +22501,7 @@ func (x *OrgUpdate) String() string {
 func (*OrgUpdate) ProtoMessage() {}
 
 func (x *OrgUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[246]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22384,7 +22514,7 @@ func (x *OrgUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgUpdate.ProtoReflect.Descriptor instead.
 func (*OrgUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{244}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{246}
 }
 
 func (x *OrgUpdate) GetId() string {
@@ -22487,7 +22617,7 @@ type OrgDelete struct {
 
 func (x *OrgDelete) Reset() {
 	*x = OrgDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[245]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[247]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22499,7 +22629,7 @@ func (x *OrgDelete) String() string {
 func (*OrgDelete) ProtoMessage() {}
 
 func (x *OrgDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[245]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[247]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22512,7 +22642,7 @@ func (x *OrgDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgDelete.ProtoReflect.Descriptor instead.
 func (*OrgDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{245}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{247}
 }
 
 func (x *OrgDelete) GetId() string {
@@ -22534,7 +22664,7 @@ type OrgServerUpdate struct {
 
 func (x *OrgServerUpdate) Reset() {
 	*x = OrgServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[246]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[248]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22546,7 +22676,7 @@ func (x *OrgServerUpdate) String() string {
 func (*OrgServerUpdate) ProtoMessage() {}
 
 func (x *OrgServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[246]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[248]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22559,7 +22689,7 @@ func (x *OrgServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgServerUpdate.ProtoReflect.Descriptor instead.
 func (*OrgServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{246}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{248}
 }
 
 func (x *OrgServerUpdate) GetId() string {
@@ -22602,7 +22732,7 @@ type KeyrelayCreate struct {
 
 func (x *KeyrelayCreate) Reset() {
 	*x = KeyrelayCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[247]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[249]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22614,7 +22744,7 @@ func (x *KeyrelayCreate) String() string {
 func (*KeyrelayCreate) ProtoMessage() {}
 
 func (x *KeyrelayCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[247]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[249]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22627,7 +22757,7 @@ func (x *KeyrelayCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyrelayCreate.ProtoReflect.Descriptor instead.
 func (*KeyrelayCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{247}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{249}
 }
 
 func (x *KeyrelayCreate) GetName() string {
@@ -22664,7 +22794,7 @@ type RelayedKey struct {
 
 func (x *RelayedKey) Reset() {
 	*x = RelayedKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[248]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[250]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22676,7 +22806,7 @@ func (x *RelayedKey) String() string {
 func (*RelayedKey) ProtoMessage() {}
 
 func (x *RelayedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[248]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[250]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22689,7 +22819,7 @@ func (x *RelayedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RelayedKey.ProtoReflect.Descriptor instead.
 func (*RelayedKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{248}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{250}
 }
 
 func (x *RelayedKey) GetKey() *PublicKey {
@@ -22740,7 +22870,7 @@ type MaintenanceItem struct {
 
 func (x *MaintenanceItem) Reset() {
 	*x = MaintenanceItem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[249]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[251]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22752,7 +22882,7 @@ func (x *MaintenanceItem) String() string {
 func (*MaintenanceItem) ProtoMessage() {}
 
 func (x *MaintenanceItem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[249]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[251]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22765,7 +22895,7 @@ func (x *MaintenanceItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceItem.ProtoReflect.Descriptor instead.
 func (*MaintenanceItem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{249}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{251}
 }
 
 func (x *MaintenanceItem) GetName() string {
@@ -22872,7 +23002,7 @@ type MaintenanceText struct {
 
 func (x *MaintenanceText) Reset() {
 	*x = MaintenanceText{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[250]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[252]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22884,7 +23014,7 @@ func (x *MaintenanceText) String() string {
 func (*MaintenanceText) ProtoMessage() {}
 
 func (x *MaintenanceText) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[250]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[252]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22897,7 +23027,7 @@ func (x *MaintenanceText) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceText.ProtoReflect.Descriptor instead.
 func (*MaintenanceText) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{250}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{252}
 }
 
 func (x *MaintenanceText) GetText() string {
@@ -22933,7 +23063,7 @@ type MaintenanceSystem struct {
 
 func (x *MaintenanceSystem) Reset() {
 	*x = MaintenanceSystem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[251]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[253]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22945,7 +23075,7 @@ func (x *MaintenanceSystem) String() string {
 func (*MaintenanceSystem) ProtoMessage() {}
 
 func (x *MaintenanceSystem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[251]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[253]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22958,7 +23088,7 @@ func (x *MaintenanceSystem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceSystem.ProtoReflect.Descriptor instead.
 func (*MaintenanceSystem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{251}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{253}
 }
 
 func (x *MaintenanceSystem) GetName() string {
@@ -22993,7 +23123,7 @@ type MaintenanceIntervention struct {
 
 func (x *MaintenanceIntervention) Reset() {
 	*x = MaintenanceIntervention{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[252]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[254]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23005,7 +23135,7 @@ func (x *MaintenanceIntervention) String() string {
 func (*MaintenanceIntervention) ProtoMessage() {}
 
 func (x *MaintenanceIntervention) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[252]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[254]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23018,7 +23148,7 @@ func (x *MaintenanceIntervention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceIntervention.ProtoReflect.Descriptor instead.
 func (*MaintenanceIntervention) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{252}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{254}
 }
 
 func (x *MaintenanceIntervention) GetConnection() bool {
@@ -23046,7 +23176,7 @@ type MaintenanceCreate struct {
 
 func (x *MaintenanceCreate) Reset() {
 	*x = MaintenanceCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[253]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[255]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23058,7 +23188,7 @@ func (x *MaintenanceCreate) String() string {
 func (*MaintenanceCreate) ProtoMessage() {}
 
 func (x *MaintenanceCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[253]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[255]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23071,7 +23201,7 @@ func (x *MaintenanceCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceCreate.ProtoReflect.Descriptor instead.
 func (*MaintenanceCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{253}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{255}
 }
 
 func (x *MaintenanceCreate) GetRoid() string {
@@ -23101,7 +23231,7 @@ type MaintenanceUpdate struct {
 
 func (x *MaintenanceUpdate) Reset() {
 	*x = MaintenanceUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[254]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[256]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23113,7 +23243,7 @@ func (x *MaintenanceUpdate) String() string {
 func (*MaintenanceUpdate) ProtoMessage() {}
 
 func (x *MaintenanceUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[254]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[256]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23126,7 +23256,7 @@ func (x *MaintenanceUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceUpdate.ProtoReflect.Descriptor instead.
 func (*MaintenanceUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{254}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{256}
 }
 
 func (x *MaintenanceUpdate) GetId() string {
@@ -23159,7 +23289,7 @@ type MaintenanceCancel struct {
 
 func (x *MaintenanceCancel) Reset() {
 	*x = MaintenanceCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[255]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[257]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23171,7 +23301,7 @@ func (x *MaintenanceCancel) String() string {
 func (*MaintenanceCancel) ProtoMessage() {}
 
 func (x *MaintenanceCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[255]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[257]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23184,7 +23314,7 @@ func (x *MaintenanceCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceCancel.ProtoReflect.Descriptor instead.
 func (*MaintenanceCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{255}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{257}
 }
 
 func (x *MaintenanceCancel) GetId() string {
@@ -23205,7 +23335,7 @@ type LaunchPhaseName struct {
 
 func (x *LaunchPhaseName) Reset() {
 	*x = LaunchPhaseName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[256]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[258]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23217,7 +23347,7 @@ func (x *LaunchPhaseName) String() string {
 func (*LaunchPhaseName) ProtoMessage() {}
 
 func (x *LaunchPhaseName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[256]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[258]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23230,7 +23360,7 @@ func (x *LaunchPhaseName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchPhaseName.ProtoReflect.Descriptor instead.
 func (*LaunchPhaseName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{256}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{258}
 }
 
 func (x *LaunchPhaseName) GetType() string {
@@ -23265,7 +23395,7 @@ type LaunchPhase struct {
 
 func (x *LaunchPhase) Reset() {
 	*x = LaunchPhase{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[257]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[259]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23277,7 +23407,7 @@ func (x *LaunchPhase) String() string {
 func (*LaunchPhase) ProtoMessage() {}
 
 func (x *LaunchPhase) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[257]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[259]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23290,7 +23420,7 @@ func (x *LaunchPhase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchPhase.ProtoReflect.Descriptor instead.
 func (*LaunchPhase) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{257}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{259}
 }
 
 func (x *LaunchPhase) GetPhase() *LaunchPhaseName {
@@ -23362,7 +23492,7 @@ type ClaimsNotice struct {
 
 func (x *ClaimsNotice) Reset() {
 	*x = ClaimsNotice{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[258]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[260]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23374,7 +23504,7 @@ func (x *ClaimsNotice) String() string {
 func (*ClaimsNotice) ProtoMessage() {}
 
 func (x *ClaimsNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[258]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[260]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23387,7 +23517,7 @@ func (x *ClaimsNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimsNotice.ProtoReflect.Descriptor instead.
 func (*ClaimsNotice) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{258}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{260}
 }
 
 func (x *ClaimsNotice) GetId() string {
@@ -23431,7 +23561,7 @@ type LaunchCode struct {
 
 func (x *LaunchCode) Reset() {
 	*x = LaunchCode{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[259]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[261]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23443,7 +23573,7 @@ func (x *LaunchCode) String() string {
 func (*LaunchCode) ProtoMessage() {}
 
 func (x *LaunchCode) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[259]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[261]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23456,7 +23586,7 @@ func (x *LaunchCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchCode.ProtoReflect.Descriptor instead.
 func (*LaunchCode) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{259}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{261}
 }
 
 func (x *LaunchCode) GetCode() string {
@@ -23498,7 +23628,7 @@ type SignedMark struct {
 
 func (x *SignedMark) Reset() {
 	*x = SignedMark{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[260]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[262]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23510,7 +23640,7 @@ func (x *SignedMark) String() string {
 func (*SignedMark) ProtoMessage() {}
 
 func (x *SignedMark) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[260]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[262]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23523,7 +23653,7 @@ func (x *SignedMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedMark.ProtoReflect.Descriptor instead.
 func (*SignedMark) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{260}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{262}
 }
 
 func (x *SignedMark) GetId() string {
@@ -23593,7 +23723,7 @@ type TmchAuthority struct {
 
 func (x *TmchAuthority) Reset() {
 	*x = TmchAuthority{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[261]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[263]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23605,7 +23735,7 @@ func (x *TmchAuthority) String() string {
 func (*TmchAuthority) ProtoMessage() {}
 
 func (x *TmchAuthority) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[261]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[263]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23618,7 +23748,7 @@ func (x *TmchAuthority) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchAuthority.ProtoReflect.Descriptor instead.
 func (*TmchAuthority) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{261}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{263}
 }
 
 func (x *TmchAuthority) GetCertificate() []byte {
@@ -23640,7 +23770,7 @@ type TmchEntry struct {
 
 func (x *TmchEntry) Reset() {
 	*x = TmchEntry{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[262]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[264]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23652,7 +23782,7 @@ func (x *TmchEntry) String() string {
 func (*TmchEntry) ProtoMessage() {}
 
 func (x *TmchEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[262]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[264]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23665,7 +23795,7 @@ func (x *TmchEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchEntry.ProtoReflect.Descriptor instead.
 func (*TmchEntry) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{262}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{264}
 }
 
 func (x *TmchEntry) GetKey() string {
@@ -23715,7 +23845,7 @@ type TmchLoad struct {
 
 func (x *TmchLoad) Reset() {
 	*x = TmchLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[263]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[265]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23727,7 +23857,7 @@ func (x *TmchLoad) String() string {
 func (*TmchLoad) ProtoMessage() {}
 
 func (x *TmchLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[263]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[265]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23740,7 +23870,7 @@ func (x *TmchLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchLoad.ProtoReflect.Descriptor instead.
 func (*TmchLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{263}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{265}
 }
 
 func (x *TmchLoad) GetList() string {
@@ -23840,7 +23970,7 @@ type LordnStep struct {
 
 func (x *LordnStep) Reset() {
 	*x = LordnStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[264]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[266]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23852,7 +23982,7 @@ func (x *LordnStep) String() string {
 func (*LordnStep) ProtoMessage() {}
 
 func (x *LordnStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[264]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[266]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23865,7 +23995,7 @@ func (x *LordnStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnStep.ProtoReflect.Descriptor instead.
 func (*LordnStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{264}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{266}
 }
 
 func (x *LordnStep) GetTld() string {
@@ -23939,7 +24069,7 @@ type LordnDecide struct {
 
 func (x *LordnDecide) Reset() {
 	*x = LordnDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[265]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[267]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23951,7 +24081,7 @@ func (x *LordnDecide) String() string {
 func (*LordnDecide) ProtoMessage() {}
 
 func (x *LordnDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[265]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[267]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23964,7 +24094,7 @@ func (x *LordnDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnDecide.ProtoReflect.Descriptor instead.
 func (*LordnDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{265}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{267}
 }
 
 func (x *LordnDecide) GetTld() string {
@@ -24011,7 +24141,7 @@ type LaunchApplicationCreate struct {
 
 func (x *LaunchApplicationCreate) Reset() {
 	*x = LaunchApplicationCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[266]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[268]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24023,7 +24153,7 @@ func (x *LaunchApplicationCreate) String() string {
 func (*LaunchApplicationCreate) ProtoMessage() {}
 
 func (x *LaunchApplicationCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[266]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[268]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24036,7 +24166,7 @@ func (x *LaunchApplicationCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationCreate.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{266}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{268}
 }
 
 func (x *LaunchApplicationCreate) GetDomain() *DomainCreate {
@@ -24085,7 +24215,7 @@ type LaunchApplicationUpdate struct {
 
 func (x *LaunchApplicationUpdate) Reset() {
 	*x = LaunchApplicationUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[267]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[269]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24097,7 +24227,7 @@ func (x *LaunchApplicationUpdate) String() string {
 func (*LaunchApplicationUpdate) ProtoMessage() {}
 
 func (x *LaunchApplicationUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[267]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[269]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24110,7 +24240,7 @@ func (x *LaunchApplicationUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationUpdate.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{267}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{269}
 }
 
 func (x *LaunchApplicationUpdate) GetApplicationId() string {
@@ -24145,7 +24275,7 @@ type LaunchApplicationDelete struct {
 
 func (x *LaunchApplicationDelete) Reset() {
 	*x = LaunchApplicationDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[268]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[270]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24157,7 +24287,7 @@ func (x *LaunchApplicationDelete) String() string {
 func (*LaunchApplicationDelete) ProtoMessage() {}
 
 func (x *LaunchApplicationDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[268]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[270]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24170,7 +24300,7 @@ func (x *LaunchApplicationDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationDelete.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{268}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{270}
 }
 
 func (x *LaunchApplicationDelete) GetApplicationId() string {
@@ -24210,7 +24340,7 @@ type LaunchApplicationDecide struct {
 
 func (x *LaunchApplicationDecide) Reset() {
 	*x = LaunchApplicationDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[269]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[271]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24222,7 +24352,7 @@ func (x *LaunchApplicationDecide) String() string {
 func (*LaunchApplicationDecide) ProtoMessage() {}
 
 func (x *LaunchApplicationDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[269]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[271]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24235,7 +24365,7 @@ func (x *LaunchApplicationDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationDecide.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{269}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{271}
 }
 
 func (x *LaunchApplicationDecide) GetApplicationId() string {
@@ -24297,7 +24427,7 @@ type AllocationTokenCreate struct {
 
 func (x *AllocationTokenCreate) Reset() {
 	*x = AllocationTokenCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[270]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[272]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24309,7 +24439,7 @@ func (x *AllocationTokenCreate) String() string {
 func (*AllocationTokenCreate) ProtoMessage() {}
 
 func (x *AllocationTokenCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[270]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[272]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24322,7 +24452,7 @@ func (x *AllocationTokenCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokenCreate.ProtoReflect.Descriptor instead.
 func (*AllocationTokenCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{270}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{272}
 }
 
 func (x *AllocationTokenCreate) GetTokenSha256() []byte {
@@ -24418,7 +24548,7 @@ type AllocationTokenRevoke struct {
 
 func (x *AllocationTokenRevoke) Reset() {
 	*x = AllocationTokenRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[271]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[273]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24430,7 +24560,7 @@ func (x *AllocationTokenRevoke) String() string {
 func (*AllocationTokenRevoke) ProtoMessage() {}
 
 func (x *AllocationTokenRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[271]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[273]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24443,7 +24573,7 @@ func (x *AllocationTokenRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokenRevoke.ProtoReflect.Descriptor instead.
 func (*AllocationTokenRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{271}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{273}
 }
 
 func (x *AllocationTokenRevoke) GetTokenSha256() []byte {
@@ -24465,7 +24595,7 @@ type HostImport struct {
 
 func (x *HostImport) Reset() {
 	*x = HostImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[272]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[274]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24477,7 +24607,7 @@ func (x *HostImport) String() string {
 func (*HostImport) ProtoMessage() {}
 
 func (x *HostImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[272]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[274]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24490,7 +24620,7 @@ func (x *HostImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostImport.ProtoReflect.Descriptor instead.
 func (*HostImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{272}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{274}
 }
 
 func (x *HostImport) GetRegistrar() string {
@@ -24526,7 +24656,7 @@ type ObjectImport struct {
 
 func (x *ObjectImport) Reset() {
 	*x = ObjectImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[273]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[275]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24538,7 +24668,7 @@ func (x *ObjectImport) String() string {
 func (*ObjectImport) ProtoMessage() {}
 
 func (x *ObjectImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[273]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[275]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24551,7 +24681,7 @@ func (x *ObjectImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ObjectImport.ProtoReflect.Descriptor instead.
 func (*ObjectImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{273}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{275}
 }
 
 func (x *ObjectImport) GetObjects() []*ImportedObject {
@@ -24584,7 +24714,7 @@ type FollowedSource struct {
 
 func (x *FollowedSource) Reset() {
 	*x = FollowedSource{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[274]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[276]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24596,7 +24726,7 @@ func (x *FollowedSource) String() string {
 func (*FollowedSource) ProtoMessage() {}
 
 func (x *FollowedSource) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[274]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[276]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24609,7 +24739,7 @@ func (x *FollowedSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FollowedSource.ProtoReflect.Descriptor instead.
 func (*FollowedSource) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{274}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{276}
 }
 
 func (x *FollowedSource) GetTld() string {
@@ -24650,7 +24780,7 @@ type ImportFollow struct {
 
 func (x *ImportFollow) Reset() {
 	*x = ImportFollow{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[275]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[277]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24662,7 +24792,7 @@ func (x *ImportFollow) String() string {
 func (*ImportFollow) ProtoMessage() {}
 
 func (x *ImportFollow) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[275]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[277]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24675,7 +24805,7 @@ func (x *ImportFollow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportFollow.ProtoReflect.Descriptor instead.
 func (*ImportFollow) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{275}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{277}
 }
 
 func (x *ImportFollow) GetTld() string {
@@ -24708,7 +24838,7 @@ type ImportRun struct {
 
 func (x *ImportRun) Reset() {
 	*x = ImportRun{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[276]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[278]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24720,7 +24850,7 @@ func (x *ImportRun) String() string {
 func (*ImportRun) ProtoMessage() {}
 
 func (x *ImportRun) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[276]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[278]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24733,7 +24863,7 @@ func (x *ImportRun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportRun.ProtoReflect.Descriptor instead.
 func (*ImportRun) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{276}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{278}
 }
 
 func (x *ImportRun) GetTld() string {
@@ -24814,7 +24944,7 @@ type ImportFinish struct {
 
 func (x *ImportFinish) Reset() {
 	*x = ImportFinish{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[277]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[279]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24826,7 +24956,7 @@ func (x *ImportFinish) String() string {
 func (*ImportFinish) ProtoMessage() {}
 
 func (x *ImportFinish) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[277]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[279]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24839,7 +24969,7 @@ func (x *ImportFinish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportFinish.ProtoReflect.Descriptor instead.
 func (*ImportFinish) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{277}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{279}
 }
 
 func (x *ImportFinish) GetTld() string {
@@ -24941,7 +25071,7 @@ type ImportedObject struct {
 
 func (x *ImportedObject) Reset() {
 	*x = ImportedObject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[278]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[280]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24953,7 +25083,7 @@ func (x *ImportedObject) String() string {
 func (*ImportedObject) ProtoMessage() {}
 
 func (x *ImportedObject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[278]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[280]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24966,7 +25096,7 @@ func (x *ImportedObject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedObject.ProtoReflect.Descriptor instead.
 func (*ImportedObject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{278}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{280}
 }
 
 func (x *ImportedObject) GetKind() uint32 {
@@ -25256,7 +25386,7 @@ type ImportDryRun struct {
 
 func (x *ImportDryRun) Reset() {
 	*x = ImportDryRun{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[279]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[281]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25268,7 +25398,7 @@ func (x *ImportDryRun) String() string {
 func (*ImportDryRun) ProtoMessage() {}
 
 func (x *ImportDryRun) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[279]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[281]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25281,7 +25411,7 @@ func (x *ImportDryRun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportDryRun.ProtoReflect.Descriptor instead.
 func (*ImportDryRun) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{279}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{281}
 }
 
 func (x *ImportDryRun) GetMissingHosts() []string {
@@ -25321,7 +25451,7 @@ type ImportedCheck struct {
 
 func (x *ImportedCheck) Reset() {
 	*x = ImportedCheck{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[280]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[282]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25333,7 +25463,7 @@ func (x *ImportedCheck) String() string {
 func (*ImportedCheck) ProtoMessage() {}
 
 func (x *ImportedCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[280]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[282]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25346,7 +25476,7 @@ func (x *ImportedCheck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedCheck.ProtoReflect.Descriptor instead.
 func (*ImportedCheck) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{280}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{282}
 }
 
 func (x *ImportedCheck) GetField() string {
@@ -25416,7 +25546,7 @@ type ImportedDeadline struct {
 
 func (x *ImportedDeadline) Reset() {
 	*x = ImportedDeadline{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[281]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[283]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25428,7 +25558,7 @@ func (x *ImportedDeadline) String() string {
 func (*ImportedDeadline) ProtoMessage() {}
 
 func (x *ImportedDeadline) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[281]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[283]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25441,7 +25571,7 @@ func (x *ImportedDeadline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedDeadline.ProtoReflect.Descriptor instead.
 func (*ImportedDeadline) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{281}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{283}
 }
 
 func (x *ImportedDeadline) GetFields() []string {
@@ -25514,7 +25644,7 @@ type ImportedPeriod struct {
 
 func (x *ImportedPeriod) Reset() {
 	*x = ImportedPeriod{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[282]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[284]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25526,7 +25656,7 @@ func (x *ImportedPeriod) String() string {
 func (*ImportedPeriod) ProtoMessage() {}
 
 func (x *ImportedPeriod) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[282]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[284]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25539,7 +25669,7 @@ func (x *ImportedPeriod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedPeriod.ProtoReflect.Descriptor instead.
 func (*ImportedPeriod) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{282}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{284}
 }
 
 func (x *ImportedPeriod) GetStatus() string {
@@ -25575,7 +25705,7 @@ type ImportedPrices struct {
 
 func (x *ImportedPrices) Reset() {
 	*x = ImportedPrices{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[283]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[285]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25587,7 +25717,7 @@ func (x *ImportedPrices) String() string {
 func (*ImportedPrices) ProtoMessage() {}
 
 func (x *ImportedPrices) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[283]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[285]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25600,7 +25730,7 @@ func (x *ImportedPrices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedPrices.ProtoReflect.Descriptor instead.
 func (*ImportedPrices) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{283}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{285}
 }
 
 func (x *ImportedPrices) GetRenewMinor() int64 {
@@ -25656,7 +25786,7 @@ type DomainImport struct {
 
 func (x *DomainImport) Reset() {
 	*x = DomainImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[284]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[286]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25668,7 +25798,7 @@ func (x *DomainImport) String() string {
 func (*DomainImport) ProtoMessage() {}
 
 func (x *DomainImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[284]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[286]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25681,7 +25811,7 @@ func (x *DomainImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainImport.ProtoReflect.Descriptor instead.
 func (*DomainImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{284}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{286}
 }
 
 func (x *DomainImport) GetRegistrar() string {
@@ -25786,7 +25916,7 @@ type ImportedHost struct {
 
 func (x *ImportedHost) Reset() {
 	*x = ImportedHost{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[285]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[287]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25798,7 +25928,7 @@ func (x *ImportedHost) String() string {
 func (*ImportedHost) ProtoMessage() {}
 
 func (x *ImportedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[285]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[287]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25811,7 +25941,7 @@ func (x *ImportedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedHost.ProtoReflect.Descriptor instead.
 func (*ImportedHost) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{285}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{287}
 }
 
 func (x *ImportedHost) GetName() string {
@@ -25856,7 +25986,7 @@ type WebhookProgress_Report struct {
 
 func (x *WebhookProgress_Report) Reset() {
 	*x = WebhookProgress_Report{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[286]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[288]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25868,7 +25998,7 @@ func (x *WebhookProgress_Report) String() string {
 func (*WebhookProgress_Report) ProtoMessage() {}
 
 func (x *WebhookProgress_Report) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[286]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[288]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25881,7 +26011,7 @@ func (x *WebhookProgress_Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookProgress_Report.ProtoReflect.Descriptor instead.
 func (*WebhookProgress_Report) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{125, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{127, 0}
 }
 
 func (x *WebhookProgress_Report) GetName() string {
@@ -25971,7 +26101,7 @@ type EscrowStep_Count struct {
 
 func (x *EscrowStep_Count) Reset() {
 	*x = EscrowStep_Count{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[287]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[289]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25983,7 +26113,7 @@ func (x *EscrowStep_Count) String() string {
 func (*EscrowStep_Count) ProtoMessage() {}
 
 func (x *EscrowStep_Count) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[287]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[289]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25996,7 +26126,7 @@ func (x *EscrowStep_Count) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStep_Count.ProtoReflect.Descriptor instead.
 func (*EscrowStep_Count) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{127, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{129, 0}
 }
 
 func (x *EscrowStep_Count) GetUri() string {
@@ -26023,7 +26153,7 @@ type LordnStep_Result struct {
 
 func (x *LordnStep_Result) Reset() {
 	*x = LordnStep_Result{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[288]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[290]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -26035,7 +26165,7 @@ func (x *LordnStep_Result) String() string {
 func (*LordnStep_Result) ProtoMessage() {}
 
 func (x *LordnStep_Result) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[288]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[290]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -26048,7 +26178,7 @@ func (x *LordnStep_Result) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnStep_Result.ProtoReflect.Descriptor instead.
 func (*LordnStep_Result) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{264, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{266, 0}
 }
 
 func (x *LordnStep_Result) GetRoid() string {
@@ -26088,7 +26218,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"boot_epoch\x18\x02 \x01(\x04R\tbootEpoch\x12\x18\n" +
 	"\acounter\x18\x03 \x01(\x04R\acounter\x12\x19\n" +
 	"\bvia_node\x18\x04 \x01(\tR\aviaNode\x12\x17\n" +
-	"\x06digest\x18\xf8\x05 \x01(\x06R\x06digest\"\xdaj\n" +
+	"\x06digest\x18\xf8\x05 \x01(\x06R\x06digest\"\xebk\n" +
 	"\aCommand\x12,\n" +
 	"\x05actor\x18\x01 \x01(\v2\x16.cadastre.fsm.v1.ActorR\x05actor\x129\n" +
 	"\n" +
@@ -26278,7 +26408,9 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\rbilling_waive\x18\xa0. \x01(\v2\x1d.cadastre.fsm.v1.BillingWaiveH\x00R\fbillingWaive\x12K\n" +
 	"\x0fbilling_release\x18\xa1. \x01(\v2\x1f.cadastre.fsm.v1.BillingReleaseH\x00R\x0ebillingRelease\x12K\n" +
 	"\x0fbilling_request\x18\x96. \x01(\v2\x1f.cadastre.fsm.v1.BillingRequestH\x00R\x0ebillingRequest\x12B\n" +
-	"\fportal_renew\x18\x97. \x01(\v2\x1c.cadastre.fsm.v1.PortalRenewH\x00R\vportalRenew\x12E\n" +
+	"\fportal_renew\x18\x97. \x01(\v2\x1c.cadastre.fsm.v1.PortalRenewH\x00R\vportalRenew\x12H\n" +
+	"\x0ebilling_cancel\x18\xc5. \x01(\v2\x1e.cadastre.fsm.v1.BillingCancelH\x00R\rbillingCancel\x12E\n" +
+	"\rportal_cancel\x18\xc6. \x01(\v2\x1d.cadastre.fsm.v1.PortalCancelH\x00R\fportalCancel\x12E\n" +
 	"\rcustomer_join\x18\x98. \x01(\v2\x1d.cadastre.fsm.v1.CustomerJoinH\x00R\fcustomerJoin\x12B\n" +
 	"\fcase_release\x18\x90\x03 \x01(\v2\x1c.cadastre.fsm.v1.CaseReleaseH\x00R\vcaseRelease\x12[\n" +
 	"\x15domain_server_restore\x18\x91\x03 \x01(\v2$.cadastre.fsm.v1.DomainServerRestoreH\x00R\x13domainServerRestore\x12U\n" +
@@ -26545,7 +26677,12 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\vPortalRenew\x129\n" +
 	"\arequest\x18\x01 \x01(\v2\x1f.cadastre.fsm.v1.BillingRequestR\arequest\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
-	"\blanguage\x18\x03 \x01(\tR\blanguage\"o\n" +
+	"\blanguage\x18\x03 \x01(\tR\blanguage\"8\n" +
+	"\rBillingCancel\x12'\n" +
+	"\x0fpayment_request\x18\x01 \x01(\tR\x0epaymentRequest\"Q\n" +
+	"\fPortalCancel\x12'\n" +
+	"\x0fpayment_request\x18\x01 \x01(\tR\x0epaymentRequest\x12\x18\n" +
+	"\asession\x18\x02 \x01(\fR\asession\"o\n" +
 	"\rBillingResume\x12\x1f\n" +
 	"\vlast_number\x18\x01 \x01(\x04R\n" +
 	"lastNumber\x12=\n" +
@@ -28336,7 +28473,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 }
 
 var file_fsm_fsmpb_command_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 289)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 291)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(ActorKind)(0),                     // 0: cadastre.fsm.v1.ActorKind
 	(MailStep_Step)(0),                 // 1: cadastre.fsm.v1.MailStep.Step
@@ -28377,262 +28514,264 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*BillingRequest)(nil),             // 36: cadastre.fsm.v1.BillingRequest
 	(*CustomerJoin)(nil),               // 37: cadastre.fsm.v1.CustomerJoin
 	(*PortalRenew)(nil),                // 38: cadastre.fsm.v1.PortalRenew
-	(*BillingResume)(nil),              // 39: cadastre.fsm.v1.BillingResume
-	(*RecoveredInvoice)(nil),           // 40: cadastre.fsm.v1.RecoveredInvoice
-	(*ContactErase)(nil),               // 41: cadastre.fsm.v1.ContactErase
-	(*ConfirmedContact)(nil),           // 42: cadastre.fsm.v1.ConfirmedContact
-	(*TextErase)(nil),                  // 43: cadastre.fsm.v1.TextErase
-	(*ErasureRepeat)(nil),              // 44: cadastre.fsm.v1.ErasureRepeat
-	(*Erasure)(nil),                    // 45: cadastre.fsm.v1.Erasure
-	(*ErasedField)(nil),                // 46: cadastre.fsm.v1.ErasedField
-	(*RetentionSet)(nil),               // 47: cadastre.fsm.v1.RetentionSet
-	(*SessionOpen)(nil),                // 48: cadastre.fsm.v1.SessionOpen
-	(*SessionUse)(nil),                 // 49: cadastre.fsm.v1.SessionUse
-	(*LoginEnd)(nil),                   // 50: cadastre.fsm.v1.LoginEnd
-	(*LoginRefuse)(nil),                // 51: cadastre.fsm.v1.LoginRefuse
-	(*PasskeyAdd)(nil),                 // 52: cadastre.fsm.v1.PasskeyAdd
-	(*APITokenCreate)(nil),             // 53: cadastre.fsm.v1.APITokenCreate
-	(*APITokenRevoke)(nil),             // 54: cadastre.fsm.v1.APITokenRevoke
-	(*APITokensResume)(nil),            // 55: cadastre.fsm.v1.APITokensResume
-	(*ClusterInit)(nil),                // 56: cadastre.fsm.v1.ClusterInit
-	(*Node)(nil),                       // 57: cadastre.fsm.v1.Node
-	(*JoinTokenCreate)(nil),            // 58: cadastre.fsm.v1.JoinTokenCreate
-	(*NodeJoin)(nil),                   // 59: cadastre.fsm.v1.NodeJoin
-	(*NodeRemove)(nil),                 // 60: cadastre.fsm.v1.NodeRemove
-	(*NodeUpdate)(nil),                 // 61: cadastre.fsm.v1.NodeUpdate
-	(*NodeRole)(nil),                   // 62: cadastre.fsm.v1.NodeRole
-	(*NodeDeed)(nil),                   // 63: cadastre.fsm.v1.NodeDeed
-	(*TrustPut)(nil),                   // 64: cadastre.fsm.v1.TrustPut
-	(*OperatorRevoke)(nil),             // 65: cadastre.fsm.v1.OperatorRevoke
-	(*FeatureLevelRaise)(nil),          // 66: cadastre.fsm.v1.FeatureLevelRaise
-	(*Tick)(nil),                       // 67: cadastre.fsm.v1.Tick
-	(*ActivityBatch)(nil),              // 68: cadastre.fsm.v1.ActivityBatch
-	(*Uptime)(nil),                     // 69: cadastre.fsm.v1.Uptime
-	(*ActivityCount)(nil),              // 70: cadastre.fsm.v1.ActivityCount
-	(*ReportSent)(nil),                 // 71: cadastre.fsm.v1.ReportSent
-	(*ClockSet)(nil),                   // 72: cadastre.fsm.v1.ClockSet
-	(*RegistrarCreate)(nil),            // 73: cadastre.fsm.v1.RegistrarCreate
-	(*PinnedCertificate)(nil),          // 74: cadastre.fsm.v1.PinnedCertificate
-	(*RegistrarTestPass)(nil),          // 75: cadastre.fsm.v1.RegistrarTestPass
-	(*RegistrarPublic)(nil),            // 76: cadastre.fsm.v1.RegistrarPublic
-	(*RegistrarUpdate)(nil),            // 77: cadastre.fsm.v1.RegistrarUpdate
-	(*RegistrarPassword)(nil),          // 78: cadastre.fsm.v1.RegistrarPassword
-	(*TLDPut)(nil),                     // 79: cadastre.fsm.v1.TLDPut
-	(*PersonSet)(nil),                  // 80: cadastre.fsm.v1.PersonSet
-	(*Invitation)(nil),                 // 81: cadastre.fsm.v1.Invitation
-	(*CaseOpen)(nil),                   // 82: cadastre.fsm.v1.CaseOpen
-	(*CaseAct)(nil),                    // 83: cadastre.fsm.v1.CaseAct
-	(*DomainLock)(nil),                 // 84: cadastre.fsm.v1.DomainLock
-	(*DomainUnlock)(nil),               // 85: cadastre.fsm.v1.DomainUnlock
-	(*Freeze)(nil),                     // 86: cadastre.fsm.v1.Freeze
-	(*ContactDisclose)(nil),            // 87: cadastre.fsm.v1.ContactDisclose
-	(*NoteAdd)(nil),                    // 88: cadastre.fsm.v1.NoteAdd
-	(*ContactVerify)(nil),              // 89: cadastre.fsm.v1.ContactVerify
-	(*CheckReport)(nil),                // 90: cadastre.fsm.v1.CheckReport
-	(*ContactVerificationRequest)(nil), // 91: cadastre.fsm.v1.ContactVerificationRequest
-	(*MailStep)(nil),                   // 92: cadastre.fsm.v1.MailStep
-	(*NoticeRef)(nil),                  // 93: cadastre.fsm.v1.NoticeRef
-	(*MailSet)(nil),                    // 94: cadastre.fsm.v1.MailSet
-	(*MailDecide)(nil),                 // 95: cadastre.fsm.v1.MailDecide
-	(*MailConfirm)(nil),                // 96: cadastre.fsm.v1.MailConfirm
-	(*PortalLink)(nil),                 // 97: cadastre.fsm.v1.PortalLink
-	(*PortalLogin)(nil),                // 98: cadastre.fsm.v1.PortalLogin
-	(*PortalLogout)(nil),               // 99: cadastre.fsm.v1.PortalLogout
-	(*PortalVerify)(nil),               // 100: cadastre.fsm.v1.PortalVerify
-	(*PortalHolder)(nil),               // 101: cadastre.fsm.v1.PortalHolder
-	(*PortalRequest)(nil),              // 102: cadastre.fsm.v1.PortalRequest
-	(*PortalConfirm)(nil),              // 103: cadastre.fsm.v1.PortalConfirm
-	(*PortalWithdraw)(nil),             // 104: cadastre.fsm.v1.PortalWithdraw
-	(*PortalDecide)(nil),               // 105: cadastre.fsm.v1.PortalDecide
-	(*ApplicationsDismiss)(nil),        // 106: cadastre.fsm.v1.ApplicationsDismiss
-	(*DataRequestAdd)(nil),             // 107: cadastre.fsm.v1.DataRequestAdd
-	(*DataRequestAnswer)(nil),          // 108: cadastre.fsm.v1.DataRequestAnswer
-	(*AbuseReportAdd)(nil),             // 109: cadastre.fsm.v1.AbuseReportAdd
-	(*AbuseReportDecide)(nil),          // 110: cadastre.fsm.v1.AbuseReportDecide
-	(*AbuseReportsDismiss)(nil),        // 111: cadastre.fsm.v1.AbuseReportsDismiss
-	(*AbuseReportErase)(nil),           // 112: cadastre.fsm.v1.AbuseReportErase
-	(*CaseClose)(nil),                  // 113: cadastre.fsm.v1.CaseClose
-	(*CaseRelease)(nil),                // 114: cadastre.fsm.v1.CaseRelease
-	(*ApprovalRules)(nil),              // 115: cadastre.fsm.v1.ApprovalRules
-	(*ApprovalDecide)(nil),             // 116: cadastre.fsm.v1.ApprovalDecide
-	(*CallEnd)(nil),                    // 117: cadastre.fsm.v1.CallEnd
-	(*CallPropose)(nil),                // 118: cadastre.fsm.v1.CallPropose
-	(*PersonRemove)(nil),               // 119: cadastre.fsm.v1.PersonRemove
-	(*TLDRemove)(nil),                  // 120: cadastre.fsm.v1.TLDRemove
-	(*VerifiedDeposit)(nil),            // 121: cadastre.fsm.v1.VerifiedDeposit
-	(*TLDPolicy)(nil),                  // 122: cadastre.fsm.v1.TLDPolicy
-	(*EscrowRecipient)(nil),            // 123: cadastre.fsm.v1.EscrowRecipient
-	(*EscrowSend)(nil),                 // 124: cadastre.fsm.v1.EscrowSend
-	(*OutboxLease)(nil),                // 125: cadastre.fsm.v1.OutboxLease
-	(*OutboxHold)(nil),                 // 126: cadastre.fsm.v1.OutboxHold
-	(*EventPlace)(nil),                 // 127: cadastre.fsm.v1.EventPlace
-	(*EventTypes)(nil),                 // 128: cadastre.fsm.v1.EventTypes
-	(*WebhookSet)(nil),                 // 129: cadastre.fsm.v1.WebhookSet
-	(*WebhookName)(nil),                // 130: cadastre.fsm.v1.WebhookName
-	(*WebhookProgress)(nil),            // 131: cadastre.fsm.v1.WebhookProgress
-	(*WebhookAttempt)(nil),             // 132: cadastre.fsm.v1.WebhookAttempt
-	(*EscrowStep)(nil),                 // 133: cadastre.fsm.v1.EscrowStep
-	(*StaffApproval)(nil),              // 134: cadastre.fsm.v1.StaffApproval
-	(*DropFee)(nil),                    // 135: cadastre.fsm.v1.DropFee
-	(*Promotion)(nil),                  // 136: cadastre.fsm.v1.Promotion
-	(*PriceChange)(nil),                // 137: cadastre.fsm.v1.PriceChange
-	(*DirectPriceChange)(nil),          // 138: cadastre.fsm.v1.DirectPriceChange
-	(*Automation)(nil),                 // 139: cadastre.fsm.v1.Automation
-	(*DelegationFinding)(nil),          // 140: cadastre.fsm.v1.DelegationFinding
-	(*DelegationWarning)(nil),          // 141: cadastre.fsm.v1.DelegationWarning
-	(*DelegationReport)(nil),           // 142: cadastre.fsm.v1.DelegationReport
-	(*RDDSPolicy)(nil),                 // 143: cadastre.fsm.v1.RDDSPolicy
-	(*DisclosureGrant)(nil),            // 144: cadastre.fsm.v1.DisclosureGrant
-	(*OpenIDRequester)(nil),            // 145: cadastre.fsm.v1.OpenIDRequester
-	(*DisclosureRevoke)(nil),           // 146: cadastre.fsm.v1.DisclosureRevoke
-	(*DisclosureRecord)(nil),           // 147: cadastre.fsm.v1.DisclosureRecord
-	(*SigningPolicy)(nil),              // 148: cadastre.fsm.v1.SigningPolicy
-	(*ZoneKeyAdd)(nil),                 // 149: cadastre.fsm.v1.ZoneKeyAdd
-	(*ZoneKeyImport)(nil),              // 150: cadastre.fsm.v1.ZoneKeyImport
-	(*ZoneKeysAdopt)(nil),              // 151: cadastre.fsm.v1.ZoneKeysAdopt
-	(*NumbersRaise)(nil),               // 152: cadastre.fsm.v1.NumbersRaise
-	(*PeriodsHold)(nil),                // 153: cadastre.fsm.v1.PeriodsHold
-	(*PeriodsResume)(nil),              // 154: cadastre.fsm.v1.PeriodsResume
-	(*ImportedKey)(nil),                // 155: cadastre.fsm.v1.ImportedKey
-	(*ZoneKeyStep)(nil),                // 156: cadastre.fsm.v1.ZoneKeyStep
-	(*ZoneKeyMove)(nil),                // 157: cadastre.fsm.v1.ZoneKeyMove
-	(*ZoneKeyDSSeen)(nil),              // 158: cadastre.fsm.v1.ZoneKeyDSSeen
-	(*ZoneDSMissing)(nil),              // 159: cadastre.fsm.v1.ZoneDSMissing
-	(*ZoneDSTTLSeen)(nil),              // 160: cadastre.fsm.v1.ZoneDSTTLSeen
-	(*ZoneWalked)(nil),                 // 161: cadastre.fsm.v1.ZoneWalked
-	(*ServerAddress)(nil),              // 162: cadastre.fsm.v1.ServerAddress
-	(*ZoneKeyRetire)(nil),              // 163: cadastre.fsm.v1.ZoneKeyRetire
-	(*ZoneHold)(nil),                   // 164: cadastre.fsm.v1.ZoneHold
-	(*ZoneRelease)(nil),                // 165: cadastre.fsm.v1.ZoneRelease
-	(*ZoneSerialRaise)(nil),            // 166: cadastre.fsm.v1.ZoneSerialRaise
-	(*ZoneDSGone)(nil),                 // 167: cadastre.fsm.v1.ZoneDSGone
-	(*ZoneKeyDSRemoved)(nil),           // 168: cadastre.fsm.v1.ZoneKeyDSRemoved
-	(*PremiumName)(nil),                // 169: cadastre.fsm.v1.PremiumName
-	(*PremiumLoad)(nil),                // 170: cadastre.fsm.v1.PremiumLoad
-	(*PremiumRemove)(nil),              // 171: cadastre.fsm.v1.PremiumRemove
-	(*IdentityNumber)(nil),             // 172: cadastre.fsm.v1.IdentityNumber
-	(*IDNTableLoad)(nil),               // 173: cadastre.fsm.v1.IDNTableLoad
-	(*IDNTableRemove)(nil),             // 174: cadastre.fsm.v1.IDNTableRemove
-	(*ReservedLoad)(nil),               // 175: cadastre.fsm.v1.ReservedLoad
-	(*ReservedRemove)(nil),             // 176: cadastre.fsm.v1.ReservedRemove
-	(*DSFollow)(nil),                   // 177: cadastre.fsm.v1.DSFollow
-	(*DSRollback)(nil),                 // 178: cadastre.fsm.v1.DSRollback
-	(*ServersFollow)(nil),              // 179: cadastre.fsm.v1.ServersFollow
-	(*OwnRecord)(nil),                  // 180: cadastre.fsm.v1.OwnRecord
-	(*ParkingPolicy)(nil),              // 181: cadastre.fsm.v1.ParkingPolicy
-	(*ApexServer)(nil),                 // 182: cadastre.fsm.v1.ApexServer
-	(*PostalInfo)(nil),                 // 183: cadastre.fsm.v1.PostalInfo
-	(*Phone)(nil),                      // 184: cadastre.fsm.v1.Phone
-	(*Disclose)(nil),                   // 185: cadastre.fsm.v1.Disclose
-	(*AuthInfo)(nil),                   // 186: cadastre.fsm.v1.AuthInfo
-	(*AuthInfoFailure)(nil),            // 187: cadastre.fsm.v1.AuthInfoFailure
-	(*ContactCreate)(nil),              // 188: cadastre.fsm.v1.ContactCreate
-	(*ContactUpdate)(nil),              // 189: cadastre.fsm.v1.ContactUpdate
-	(*PostalInfoChange)(nil),           // 190: cadastre.fsm.v1.PostalInfoChange
-	(*Address)(nil),                    // 191: cadastre.fsm.v1.Address
-	(*ContactDelete)(nil),              // 192: cadastre.fsm.v1.ContactDelete
-	(*HostCreate)(nil),                 // 193: cadastre.fsm.v1.HostCreate
-	(*HostUpdate)(nil),                 // 194: cadastre.fsm.v1.HostUpdate
-	(*HostDelete)(nil),                 // 195: cadastre.fsm.v1.HostDelete
-	(*HostReturn)(nil),                 // 196: cadastre.fsm.v1.HostReturn
-	(*DomainContact)(nil),              // 197: cadastre.fsm.v1.DomainContact
-	(*DelegationSigner)(nil),           // 198: cadastre.fsm.v1.DelegationSigner
-	(*PublicKey)(nil),                  // 199: cadastre.fsm.v1.PublicKey
-	(*HostAttribute)(nil),              // 200: cadastre.fsm.v1.HostAttribute
-	(*DomainCreate)(nil),               // 201: cadastre.fsm.v1.DomainCreate
-	(*DomainUpdate)(nil),               // 202: cadastre.fsm.v1.DomainUpdate
-	(*DomainDelete)(nil),               // 203: cadastre.fsm.v1.DomainDelete
-	(*DomainRenew)(nil),                // 204: cadastre.fsm.v1.DomainRenew
-	(*Fee)(nil),                        // 205: cadastre.fsm.v1.Fee
-	(*DomainRestoreRequest)(nil),       // 206: cadastre.fsm.v1.DomainRestoreRequest
-	(*DomainRestoreReport)(nil),        // 207: cadastre.fsm.v1.DomainRestoreReport
-	(*Case)(nil),                       // 208: cadastre.fsm.v1.Case
-	(*DomainServerUpdate)(nil),         // 209: cadastre.fsm.v1.DomainServerUpdate
-	(*DomainServerTransfer)(nil),       // 210: cadastre.fsm.v1.DomainServerTransfer
-	(*DomainServerDelete)(nil),         // 211: cadastre.fsm.v1.DomainServerDelete
-	(*DomainServerRestore)(nil),        // 212: cadastre.fsm.v1.DomainServerRestore
-	(*DomainServerRenew)(nil),          // 213: cadastre.fsm.v1.DomainServerRenew
-	(*DomainServerSet)(nil),            // 214: cadastre.fsm.v1.DomainServerSet
-	(*NameServerSet)(nil),              // 215: cadastre.fsm.v1.NameServerSet
-	(*DelegationSignerSet)(nil),        // 216: cadastre.fsm.v1.DelegationSignerSet
-	(*RegistrarMove)(nil),              // 217: cadastre.fsm.v1.RegistrarMove
-	(*PlanAction)(nil),                 // 218: cadastre.fsm.v1.PlanAction
-	(*Undo)(nil),                       // 219: cadastre.fsm.v1.Undo
-	(*PlanItem)(nil),                   // 220: cadastre.fsm.v1.PlanItem
-	(*LogPlace)(nil),                   // 221: cadastre.fsm.v1.LogPlace
-	(*UndoPart)(nil),                   // 222: cadastre.fsm.v1.UndoPart
-	(*PlanRemark)(nil),                 // 223: cadastre.fsm.v1.PlanRemark
-	(*PlanAdd)(nil),                    // 224: cadastre.fsm.v1.PlanAdd
-	(*PlanStart)(nil),                  // 225: cadastre.fsm.v1.PlanStart
-	(*PlanStop)(nil),                   // 226: cadastre.fsm.v1.PlanStop
-	(*SurgeDismiss)(nil),               // 227: cadastre.fsm.v1.SurgeDismiss
-	(*HostServerUpdate)(nil),           // 228: cadastre.fsm.v1.HostServerUpdate
-	(*ContactServerUpdate)(nil),        // 229: cadastre.fsm.v1.ContactServerUpdate
-	(*TTL)(nil),                        // 230: cadastre.fsm.v1.TTL
-	(*TTLBounds)(nil),                  // 231: cadastre.fsm.v1.TTLBounds
-	(*AdditionalEmail)(nil),            // 232: cadastre.fsm.v1.AdditionalEmail
-	(*AuthProof)(nil),                  // 233: cadastre.fsm.v1.AuthProof
-	(*DomainTransferRequest)(nil),      // 234: cadastre.fsm.v1.DomainTransferRequest
-	(*DomainTransferApprove)(nil),      // 235: cadastre.fsm.v1.DomainTransferApprove
-	(*DomainTransferReject)(nil),       // 236: cadastre.fsm.v1.DomainTransferReject
-	(*DomainTransferCancel)(nil),       // 237: cadastre.fsm.v1.DomainTransferCancel
-	(*ContactTransferRequest)(nil),     // 238: cadastre.fsm.v1.ContactTransferRequest
-	(*ContactTransferApprove)(nil),     // 239: cadastre.fsm.v1.ContactTransferApprove
-	(*ContactTransferReject)(nil),      // 240: cadastre.fsm.v1.ContactTransferReject
-	(*ContactTransferCancel)(nil),      // 241: cadastre.fsm.v1.ContactTransferCancel
-	(*Transfer)(nil),                   // 242: cadastre.fsm.v1.Transfer
-	(*PollAck)(nil),                    // 243: cadastre.fsm.v1.PollAck
-	(*ZonePublish)(nil),                // 244: cadastre.fsm.v1.ZonePublish
-	(*OwnerChange)(nil),                // 245: cadastre.fsm.v1.OwnerChange
-	(*OrgLink)(nil),                    // 246: cadastre.fsm.v1.OrgLink
-	(*OrgRole)(nil),                    // 247: cadastre.fsm.v1.OrgRole
-	(*OrgContact)(nil),                 // 248: cadastre.fsm.v1.OrgContact
-	(*OrgCreate)(nil),                  // 249: cadastre.fsm.v1.OrgCreate
-	(*OrgUpdate)(nil),                  // 250: cadastre.fsm.v1.OrgUpdate
-	(*OrgDelete)(nil),                  // 251: cadastre.fsm.v1.OrgDelete
-	(*OrgServerUpdate)(nil),            // 252: cadastre.fsm.v1.OrgServerUpdate
-	(*KeyrelayCreate)(nil),             // 253: cadastre.fsm.v1.KeyrelayCreate
-	(*RelayedKey)(nil),                 // 254: cadastre.fsm.v1.RelayedKey
-	(*MaintenanceItem)(nil),            // 255: cadastre.fsm.v1.MaintenanceItem
-	(*MaintenanceText)(nil),            // 256: cadastre.fsm.v1.MaintenanceText
-	(*MaintenanceSystem)(nil),          // 257: cadastre.fsm.v1.MaintenanceSystem
-	(*MaintenanceIntervention)(nil),    // 258: cadastre.fsm.v1.MaintenanceIntervention
-	(*MaintenanceCreate)(nil),          // 259: cadastre.fsm.v1.MaintenanceCreate
-	(*MaintenanceUpdate)(nil),          // 260: cadastre.fsm.v1.MaintenanceUpdate
-	(*MaintenanceCancel)(nil),          // 261: cadastre.fsm.v1.MaintenanceCancel
-	(*LaunchPhaseName)(nil),            // 262: cadastre.fsm.v1.LaunchPhaseName
-	(*LaunchPhase)(nil),                // 263: cadastre.fsm.v1.LaunchPhase
-	(*ClaimsNotice)(nil),               // 264: cadastre.fsm.v1.ClaimsNotice
-	(*LaunchCode)(nil),                 // 265: cadastre.fsm.v1.LaunchCode
-	(*SignedMark)(nil),                 // 266: cadastre.fsm.v1.SignedMark
-	(*TmchAuthority)(nil),              // 267: cadastre.fsm.v1.TmchAuthority
-	(*TmchEntry)(nil),                  // 268: cadastre.fsm.v1.TmchEntry
-	(*TmchLoad)(nil),                   // 269: cadastre.fsm.v1.TmchLoad
-	(*LordnStep)(nil),                  // 270: cadastre.fsm.v1.LordnStep
-	(*LordnDecide)(nil),                // 271: cadastre.fsm.v1.LordnDecide
-	(*LaunchApplicationCreate)(nil),    // 272: cadastre.fsm.v1.LaunchApplicationCreate
-	(*LaunchApplicationUpdate)(nil),    // 273: cadastre.fsm.v1.LaunchApplicationUpdate
-	(*LaunchApplicationDelete)(nil),    // 274: cadastre.fsm.v1.LaunchApplicationDelete
-	(*LaunchApplicationDecide)(nil),    // 275: cadastre.fsm.v1.LaunchApplicationDecide
-	(*AllocationTokenCreate)(nil),      // 276: cadastre.fsm.v1.AllocationTokenCreate
-	(*AllocationTokenRevoke)(nil),      // 277: cadastre.fsm.v1.AllocationTokenRevoke
-	(*HostImport)(nil),                 // 278: cadastre.fsm.v1.HostImport
-	(*ObjectImport)(nil),               // 279: cadastre.fsm.v1.ObjectImport
-	(*FollowedSource)(nil),             // 280: cadastre.fsm.v1.FollowedSource
-	(*ImportFollow)(nil),               // 281: cadastre.fsm.v1.ImportFollow
-	(*ImportRun)(nil),                  // 282: cadastre.fsm.v1.ImportRun
-	(*ImportFinish)(nil),               // 283: cadastre.fsm.v1.ImportFinish
-	(*ImportedObject)(nil),             // 284: cadastre.fsm.v1.ImportedObject
-	(*ImportDryRun)(nil),               // 285: cadastre.fsm.v1.ImportDryRun
-	(*ImportedCheck)(nil),              // 286: cadastre.fsm.v1.ImportedCheck
-	(*ImportedDeadline)(nil),           // 287: cadastre.fsm.v1.ImportedDeadline
-	(*ImportedPeriod)(nil),             // 288: cadastre.fsm.v1.ImportedPeriod
-	(*ImportedPrices)(nil),             // 289: cadastre.fsm.v1.ImportedPrices
-	(*DomainImport)(nil),               // 290: cadastre.fsm.v1.DomainImport
-	(*ImportedHost)(nil),               // 291: cadastre.fsm.v1.ImportedHost
-	(*WebhookProgress_Report)(nil),     // 292: cadastre.fsm.v1.WebhookProgress.Report
-	(*EscrowStep_Count)(nil),           // 293: cadastre.fsm.v1.EscrowStep.Count
-	(*LordnStep_Result)(nil),           // 294: cadastre.fsm.v1.LordnStep.Result
+	(*BillingCancel)(nil),              // 39: cadastre.fsm.v1.BillingCancel
+	(*PortalCancel)(nil),               // 40: cadastre.fsm.v1.PortalCancel
+	(*BillingResume)(nil),              // 41: cadastre.fsm.v1.BillingResume
+	(*RecoveredInvoice)(nil),           // 42: cadastre.fsm.v1.RecoveredInvoice
+	(*ContactErase)(nil),               // 43: cadastre.fsm.v1.ContactErase
+	(*ConfirmedContact)(nil),           // 44: cadastre.fsm.v1.ConfirmedContact
+	(*TextErase)(nil),                  // 45: cadastre.fsm.v1.TextErase
+	(*ErasureRepeat)(nil),              // 46: cadastre.fsm.v1.ErasureRepeat
+	(*Erasure)(nil),                    // 47: cadastre.fsm.v1.Erasure
+	(*ErasedField)(nil),                // 48: cadastre.fsm.v1.ErasedField
+	(*RetentionSet)(nil),               // 49: cadastre.fsm.v1.RetentionSet
+	(*SessionOpen)(nil),                // 50: cadastre.fsm.v1.SessionOpen
+	(*SessionUse)(nil),                 // 51: cadastre.fsm.v1.SessionUse
+	(*LoginEnd)(nil),                   // 52: cadastre.fsm.v1.LoginEnd
+	(*LoginRefuse)(nil),                // 53: cadastre.fsm.v1.LoginRefuse
+	(*PasskeyAdd)(nil),                 // 54: cadastre.fsm.v1.PasskeyAdd
+	(*APITokenCreate)(nil),             // 55: cadastre.fsm.v1.APITokenCreate
+	(*APITokenRevoke)(nil),             // 56: cadastre.fsm.v1.APITokenRevoke
+	(*APITokensResume)(nil),            // 57: cadastre.fsm.v1.APITokensResume
+	(*ClusterInit)(nil),                // 58: cadastre.fsm.v1.ClusterInit
+	(*Node)(nil),                       // 59: cadastre.fsm.v1.Node
+	(*JoinTokenCreate)(nil),            // 60: cadastre.fsm.v1.JoinTokenCreate
+	(*NodeJoin)(nil),                   // 61: cadastre.fsm.v1.NodeJoin
+	(*NodeRemove)(nil),                 // 62: cadastre.fsm.v1.NodeRemove
+	(*NodeUpdate)(nil),                 // 63: cadastre.fsm.v1.NodeUpdate
+	(*NodeRole)(nil),                   // 64: cadastre.fsm.v1.NodeRole
+	(*NodeDeed)(nil),                   // 65: cadastre.fsm.v1.NodeDeed
+	(*TrustPut)(nil),                   // 66: cadastre.fsm.v1.TrustPut
+	(*OperatorRevoke)(nil),             // 67: cadastre.fsm.v1.OperatorRevoke
+	(*FeatureLevelRaise)(nil),          // 68: cadastre.fsm.v1.FeatureLevelRaise
+	(*Tick)(nil),                       // 69: cadastre.fsm.v1.Tick
+	(*ActivityBatch)(nil),              // 70: cadastre.fsm.v1.ActivityBatch
+	(*Uptime)(nil),                     // 71: cadastre.fsm.v1.Uptime
+	(*ActivityCount)(nil),              // 72: cadastre.fsm.v1.ActivityCount
+	(*ReportSent)(nil),                 // 73: cadastre.fsm.v1.ReportSent
+	(*ClockSet)(nil),                   // 74: cadastre.fsm.v1.ClockSet
+	(*RegistrarCreate)(nil),            // 75: cadastre.fsm.v1.RegistrarCreate
+	(*PinnedCertificate)(nil),          // 76: cadastre.fsm.v1.PinnedCertificate
+	(*RegistrarTestPass)(nil),          // 77: cadastre.fsm.v1.RegistrarTestPass
+	(*RegistrarPublic)(nil),            // 78: cadastre.fsm.v1.RegistrarPublic
+	(*RegistrarUpdate)(nil),            // 79: cadastre.fsm.v1.RegistrarUpdate
+	(*RegistrarPassword)(nil),          // 80: cadastre.fsm.v1.RegistrarPassword
+	(*TLDPut)(nil),                     // 81: cadastre.fsm.v1.TLDPut
+	(*PersonSet)(nil),                  // 82: cadastre.fsm.v1.PersonSet
+	(*Invitation)(nil),                 // 83: cadastre.fsm.v1.Invitation
+	(*CaseOpen)(nil),                   // 84: cadastre.fsm.v1.CaseOpen
+	(*CaseAct)(nil),                    // 85: cadastre.fsm.v1.CaseAct
+	(*DomainLock)(nil),                 // 86: cadastre.fsm.v1.DomainLock
+	(*DomainUnlock)(nil),               // 87: cadastre.fsm.v1.DomainUnlock
+	(*Freeze)(nil),                     // 88: cadastre.fsm.v1.Freeze
+	(*ContactDisclose)(nil),            // 89: cadastre.fsm.v1.ContactDisclose
+	(*NoteAdd)(nil),                    // 90: cadastre.fsm.v1.NoteAdd
+	(*ContactVerify)(nil),              // 91: cadastre.fsm.v1.ContactVerify
+	(*CheckReport)(nil),                // 92: cadastre.fsm.v1.CheckReport
+	(*ContactVerificationRequest)(nil), // 93: cadastre.fsm.v1.ContactVerificationRequest
+	(*MailStep)(nil),                   // 94: cadastre.fsm.v1.MailStep
+	(*NoticeRef)(nil),                  // 95: cadastre.fsm.v1.NoticeRef
+	(*MailSet)(nil),                    // 96: cadastre.fsm.v1.MailSet
+	(*MailDecide)(nil),                 // 97: cadastre.fsm.v1.MailDecide
+	(*MailConfirm)(nil),                // 98: cadastre.fsm.v1.MailConfirm
+	(*PortalLink)(nil),                 // 99: cadastre.fsm.v1.PortalLink
+	(*PortalLogin)(nil),                // 100: cadastre.fsm.v1.PortalLogin
+	(*PortalLogout)(nil),               // 101: cadastre.fsm.v1.PortalLogout
+	(*PortalVerify)(nil),               // 102: cadastre.fsm.v1.PortalVerify
+	(*PortalHolder)(nil),               // 103: cadastre.fsm.v1.PortalHolder
+	(*PortalRequest)(nil),              // 104: cadastre.fsm.v1.PortalRequest
+	(*PortalConfirm)(nil),              // 105: cadastre.fsm.v1.PortalConfirm
+	(*PortalWithdraw)(nil),             // 106: cadastre.fsm.v1.PortalWithdraw
+	(*PortalDecide)(nil),               // 107: cadastre.fsm.v1.PortalDecide
+	(*ApplicationsDismiss)(nil),        // 108: cadastre.fsm.v1.ApplicationsDismiss
+	(*DataRequestAdd)(nil),             // 109: cadastre.fsm.v1.DataRequestAdd
+	(*DataRequestAnswer)(nil),          // 110: cadastre.fsm.v1.DataRequestAnswer
+	(*AbuseReportAdd)(nil),             // 111: cadastre.fsm.v1.AbuseReportAdd
+	(*AbuseReportDecide)(nil),          // 112: cadastre.fsm.v1.AbuseReportDecide
+	(*AbuseReportsDismiss)(nil),        // 113: cadastre.fsm.v1.AbuseReportsDismiss
+	(*AbuseReportErase)(nil),           // 114: cadastre.fsm.v1.AbuseReportErase
+	(*CaseClose)(nil),                  // 115: cadastre.fsm.v1.CaseClose
+	(*CaseRelease)(nil),                // 116: cadastre.fsm.v1.CaseRelease
+	(*ApprovalRules)(nil),              // 117: cadastre.fsm.v1.ApprovalRules
+	(*ApprovalDecide)(nil),             // 118: cadastre.fsm.v1.ApprovalDecide
+	(*CallEnd)(nil),                    // 119: cadastre.fsm.v1.CallEnd
+	(*CallPropose)(nil),                // 120: cadastre.fsm.v1.CallPropose
+	(*PersonRemove)(nil),               // 121: cadastre.fsm.v1.PersonRemove
+	(*TLDRemove)(nil),                  // 122: cadastre.fsm.v1.TLDRemove
+	(*VerifiedDeposit)(nil),            // 123: cadastre.fsm.v1.VerifiedDeposit
+	(*TLDPolicy)(nil),                  // 124: cadastre.fsm.v1.TLDPolicy
+	(*EscrowRecipient)(nil),            // 125: cadastre.fsm.v1.EscrowRecipient
+	(*EscrowSend)(nil),                 // 126: cadastre.fsm.v1.EscrowSend
+	(*OutboxLease)(nil),                // 127: cadastre.fsm.v1.OutboxLease
+	(*OutboxHold)(nil),                 // 128: cadastre.fsm.v1.OutboxHold
+	(*EventPlace)(nil),                 // 129: cadastre.fsm.v1.EventPlace
+	(*EventTypes)(nil),                 // 130: cadastre.fsm.v1.EventTypes
+	(*WebhookSet)(nil),                 // 131: cadastre.fsm.v1.WebhookSet
+	(*WebhookName)(nil),                // 132: cadastre.fsm.v1.WebhookName
+	(*WebhookProgress)(nil),            // 133: cadastre.fsm.v1.WebhookProgress
+	(*WebhookAttempt)(nil),             // 134: cadastre.fsm.v1.WebhookAttempt
+	(*EscrowStep)(nil),                 // 135: cadastre.fsm.v1.EscrowStep
+	(*StaffApproval)(nil),              // 136: cadastre.fsm.v1.StaffApproval
+	(*DropFee)(nil),                    // 137: cadastre.fsm.v1.DropFee
+	(*Promotion)(nil),                  // 138: cadastre.fsm.v1.Promotion
+	(*PriceChange)(nil),                // 139: cadastre.fsm.v1.PriceChange
+	(*DirectPriceChange)(nil),          // 140: cadastre.fsm.v1.DirectPriceChange
+	(*Automation)(nil),                 // 141: cadastre.fsm.v1.Automation
+	(*DelegationFinding)(nil),          // 142: cadastre.fsm.v1.DelegationFinding
+	(*DelegationWarning)(nil),          // 143: cadastre.fsm.v1.DelegationWarning
+	(*DelegationReport)(nil),           // 144: cadastre.fsm.v1.DelegationReport
+	(*RDDSPolicy)(nil),                 // 145: cadastre.fsm.v1.RDDSPolicy
+	(*DisclosureGrant)(nil),            // 146: cadastre.fsm.v1.DisclosureGrant
+	(*OpenIDRequester)(nil),            // 147: cadastre.fsm.v1.OpenIDRequester
+	(*DisclosureRevoke)(nil),           // 148: cadastre.fsm.v1.DisclosureRevoke
+	(*DisclosureRecord)(nil),           // 149: cadastre.fsm.v1.DisclosureRecord
+	(*SigningPolicy)(nil),              // 150: cadastre.fsm.v1.SigningPolicy
+	(*ZoneKeyAdd)(nil),                 // 151: cadastre.fsm.v1.ZoneKeyAdd
+	(*ZoneKeyImport)(nil),              // 152: cadastre.fsm.v1.ZoneKeyImport
+	(*ZoneKeysAdopt)(nil),              // 153: cadastre.fsm.v1.ZoneKeysAdopt
+	(*NumbersRaise)(nil),               // 154: cadastre.fsm.v1.NumbersRaise
+	(*PeriodsHold)(nil),                // 155: cadastre.fsm.v1.PeriodsHold
+	(*PeriodsResume)(nil),              // 156: cadastre.fsm.v1.PeriodsResume
+	(*ImportedKey)(nil),                // 157: cadastre.fsm.v1.ImportedKey
+	(*ZoneKeyStep)(nil),                // 158: cadastre.fsm.v1.ZoneKeyStep
+	(*ZoneKeyMove)(nil),                // 159: cadastre.fsm.v1.ZoneKeyMove
+	(*ZoneKeyDSSeen)(nil),              // 160: cadastre.fsm.v1.ZoneKeyDSSeen
+	(*ZoneDSMissing)(nil),              // 161: cadastre.fsm.v1.ZoneDSMissing
+	(*ZoneDSTTLSeen)(nil),              // 162: cadastre.fsm.v1.ZoneDSTTLSeen
+	(*ZoneWalked)(nil),                 // 163: cadastre.fsm.v1.ZoneWalked
+	(*ServerAddress)(nil),              // 164: cadastre.fsm.v1.ServerAddress
+	(*ZoneKeyRetire)(nil),              // 165: cadastre.fsm.v1.ZoneKeyRetire
+	(*ZoneHold)(nil),                   // 166: cadastre.fsm.v1.ZoneHold
+	(*ZoneRelease)(nil),                // 167: cadastre.fsm.v1.ZoneRelease
+	(*ZoneSerialRaise)(nil),            // 168: cadastre.fsm.v1.ZoneSerialRaise
+	(*ZoneDSGone)(nil),                 // 169: cadastre.fsm.v1.ZoneDSGone
+	(*ZoneKeyDSRemoved)(nil),           // 170: cadastre.fsm.v1.ZoneKeyDSRemoved
+	(*PremiumName)(nil),                // 171: cadastre.fsm.v1.PremiumName
+	(*PremiumLoad)(nil),                // 172: cadastre.fsm.v1.PremiumLoad
+	(*PremiumRemove)(nil),              // 173: cadastre.fsm.v1.PremiumRemove
+	(*IdentityNumber)(nil),             // 174: cadastre.fsm.v1.IdentityNumber
+	(*IDNTableLoad)(nil),               // 175: cadastre.fsm.v1.IDNTableLoad
+	(*IDNTableRemove)(nil),             // 176: cadastre.fsm.v1.IDNTableRemove
+	(*ReservedLoad)(nil),               // 177: cadastre.fsm.v1.ReservedLoad
+	(*ReservedRemove)(nil),             // 178: cadastre.fsm.v1.ReservedRemove
+	(*DSFollow)(nil),                   // 179: cadastre.fsm.v1.DSFollow
+	(*DSRollback)(nil),                 // 180: cadastre.fsm.v1.DSRollback
+	(*ServersFollow)(nil),              // 181: cadastre.fsm.v1.ServersFollow
+	(*OwnRecord)(nil),                  // 182: cadastre.fsm.v1.OwnRecord
+	(*ParkingPolicy)(nil),              // 183: cadastre.fsm.v1.ParkingPolicy
+	(*ApexServer)(nil),                 // 184: cadastre.fsm.v1.ApexServer
+	(*PostalInfo)(nil),                 // 185: cadastre.fsm.v1.PostalInfo
+	(*Phone)(nil),                      // 186: cadastre.fsm.v1.Phone
+	(*Disclose)(nil),                   // 187: cadastre.fsm.v1.Disclose
+	(*AuthInfo)(nil),                   // 188: cadastre.fsm.v1.AuthInfo
+	(*AuthInfoFailure)(nil),            // 189: cadastre.fsm.v1.AuthInfoFailure
+	(*ContactCreate)(nil),              // 190: cadastre.fsm.v1.ContactCreate
+	(*ContactUpdate)(nil),              // 191: cadastre.fsm.v1.ContactUpdate
+	(*PostalInfoChange)(nil),           // 192: cadastre.fsm.v1.PostalInfoChange
+	(*Address)(nil),                    // 193: cadastre.fsm.v1.Address
+	(*ContactDelete)(nil),              // 194: cadastre.fsm.v1.ContactDelete
+	(*HostCreate)(nil),                 // 195: cadastre.fsm.v1.HostCreate
+	(*HostUpdate)(nil),                 // 196: cadastre.fsm.v1.HostUpdate
+	(*HostDelete)(nil),                 // 197: cadastre.fsm.v1.HostDelete
+	(*HostReturn)(nil),                 // 198: cadastre.fsm.v1.HostReturn
+	(*DomainContact)(nil),              // 199: cadastre.fsm.v1.DomainContact
+	(*DelegationSigner)(nil),           // 200: cadastre.fsm.v1.DelegationSigner
+	(*PublicKey)(nil),                  // 201: cadastre.fsm.v1.PublicKey
+	(*HostAttribute)(nil),              // 202: cadastre.fsm.v1.HostAttribute
+	(*DomainCreate)(nil),               // 203: cadastre.fsm.v1.DomainCreate
+	(*DomainUpdate)(nil),               // 204: cadastre.fsm.v1.DomainUpdate
+	(*DomainDelete)(nil),               // 205: cadastre.fsm.v1.DomainDelete
+	(*DomainRenew)(nil),                // 206: cadastre.fsm.v1.DomainRenew
+	(*Fee)(nil),                        // 207: cadastre.fsm.v1.Fee
+	(*DomainRestoreRequest)(nil),       // 208: cadastre.fsm.v1.DomainRestoreRequest
+	(*DomainRestoreReport)(nil),        // 209: cadastre.fsm.v1.DomainRestoreReport
+	(*Case)(nil),                       // 210: cadastre.fsm.v1.Case
+	(*DomainServerUpdate)(nil),         // 211: cadastre.fsm.v1.DomainServerUpdate
+	(*DomainServerTransfer)(nil),       // 212: cadastre.fsm.v1.DomainServerTransfer
+	(*DomainServerDelete)(nil),         // 213: cadastre.fsm.v1.DomainServerDelete
+	(*DomainServerRestore)(nil),        // 214: cadastre.fsm.v1.DomainServerRestore
+	(*DomainServerRenew)(nil),          // 215: cadastre.fsm.v1.DomainServerRenew
+	(*DomainServerSet)(nil),            // 216: cadastre.fsm.v1.DomainServerSet
+	(*NameServerSet)(nil),              // 217: cadastre.fsm.v1.NameServerSet
+	(*DelegationSignerSet)(nil),        // 218: cadastre.fsm.v1.DelegationSignerSet
+	(*RegistrarMove)(nil),              // 219: cadastre.fsm.v1.RegistrarMove
+	(*PlanAction)(nil),                 // 220: cadastre.fsm.v1.PlanAction
+	(*Undo)(nil),                       // 221: cadastre.fsm.v1.Undo
+	(*PlanItem)(nil),                   // 222: cadastre.fsm.v1.PlanItem
+	(*LogPlace)(nil),                   // 223: cadastre.fsm.v1.LogPlace
+	(*UndoPart)(nil),                   // 224: cadastre.fsm.v1.UndoPart
+	(*PlanRemark)(nil),                 // 225: cadastre.fsm.v1.PlanRemark
+	(*PlanAdd)(nil),                    // 226: cadastre.fsm.v1.PlanAdd
+	(*PlanStart)(nil),                  // 227: cadastre.fsm.v1.PlanStart
+	(*PlanStop)(nil),                   // 228: cadastre.fsm.v1.PlanStop
+	(*SurgeDismiss)(nil),               // 229: cadastre.fsm.v1.SurgeDismiss
+	(*HostServerUpdate)(nil),           // 230: cadastre.fsm.v1.HostServerUpdate
+	(*ContactServerUpdate)(nil),        // 231: cadastre.fsm.v1.ContactServerUpdate
+	(*TTL)(nil),                        // 232: cadastre.fsm.v1.TTL
+	(*TTLBounds)(nil),                  // 233: cadastre.fsm.v1.TTLBounds
+	(*AdditionalEmail)(nil),            // 234: cadastre.fsm.v1.AdditionalEmail
+	(*AuthProof)(nil),                  // 235: cadastre.fsm.v1.AuthProof
+	(*DomainTransferRequest)(nil),      // 236: cadastre.fsm.v1.DomainTransferRequest
+	(*DomainTransferApprove)(nil),      // 237: cadastre.fsm.v1.DomainTransferApprove
+	(*DomainTransferReject)(nil),       // 238: cadastre.fsm.v1.DomainTransferReject
+	(*DomainTransferCancel)(nil),       // 239: cadastre.fsm.v1.DomainTransferCancel
+	(*ContactTransferRequest)(nil),     // 240: cadastre.fsm.v1.ContactTransferRequest
+	(*ContactTransferApprove)(nil),     // 241: cadastre.fsm.v1.ContactTransferApprove
+	(*ContactTransferReject)(nil),      // 242: cadastre.fsm.v1.ContactTransferReject
+	(*ContactTransferCancel)(nil),      // 243: cadastre.fsm.v1.ContactTransferCancel
+	(*Transfer)(nil),                   // 244: cadastre.fsm.v1.Transfer
+	(*PollAck)(nil),                    // 245: cadastre.fsm.v1.PollAck
+	(*ZonePublish)(nil),                // 246: cadastre.fsm.v1.ZonePublish
+	(*OwnerChange)(nil),                // 247: cadastre.fsm.v1.OwnerChange
+	(*OrgLink)(nil),                    // 248: cadastre.fsm.v1.OrgLink
+	(*OrgRole)(nil),                    // 249: cadastre.fsm.v1.OrgRole
+	(*OrgContact)(nil),                 // 250: cadastre.fsm.v1.OrgContact
+	(*OrgCreate)(nil),                  // 251: cadastre.fsm.v1.OrgCreate
+	(*OrgUpdate)(nil),                  // 252: cadastre.fsm.v1.OrgUpdate
+	(*OrgDelete)(nil),                  // 253: cadastre.fsm.v1.OrgDelete
+	(*OrgServerUpdate)(nil),            // 254: cadastre.fsm.v1.OrgServerUpdate
+	(*KeyrelayCreate)(nil),             // 255: cadastre.fsm.v1.KeyrelayCreate
+	(*RelayedKey)(nil),                 // 256: cadastre.fsm.v1.RelayedKey
+	(*MaintenanceItem)(nil),            // 257: cadastre.fsm.v1.MaintenanceItem
+	(*MaintenanceText)(nil),            // 258: cadastre.fsm.v1.MaintenanceText
+	(*MaintenanceSystem)(nil),          // 259: cadastre.fsm.v1.MaintenanceSystem
+	(*MaintenanceIntervention)(nil),    // 260: cadastre.fsm.v1.MaintenanceIntervention
+	(*MaintenanceCreate)(nil),          // 261: cadastre.fsm.v1.MaintenanceCreate
+	(*MaintenanceUpdate)(nil),          // 262: cadastre.fsm.v1.MaintenanceUpdate
+	(*MaintenanceCancel)(nil),          // 263: cadastre.fsm.v1.MaintenanceCancel
+	(*LaunchPhaseName)(nil),            // 264: cadastre.fsm.v1.LaunchPhaseName
+	(*LaunchPhase)(nil),                // 265: cadastre.fsm.v1.LaunchPhase
+	(*ClaimsNotice)(nil),               // 266: cadastre.fsm.v1.ClaimsNotice
+	(*LaunchCode)(nil),                 // 267: cadastre.fsm.v1.LaunchCode
+	(*SignedMark)(nil),                 // 268: cadastre.fsm.v1.SignedMark
+	(*TmchAuthority)(nil),              // 269: cadastre.fsm.v1.TmchAuthority
+	(*TmchEntry)(nil),                  // 270: cadastre.fsm.v1.TmchEntry
+	(*TmchLoad)(nil),                   // 271: cadastre.fsm.v1.TmchLoad
+	(*LordnStep)(nil),                  // 272: cadastre.fsm.v1.LordnStep
+	(*LordnDecide)(nil),                // 273: cadastre.fsm.v1.LordnDecide
+	(*LaunchApplicationCreate)(nil),    // 274: cadastre.fsm.v1.LaunchApplicationCreate
+	(*LaunchApplicationUpdate)(nil),    // 275: cadastre.fsm.v1.LaunchApplicationUpdate
+	(*LaunchApplicationDelete)(nil),    // 276: cadastre.fsm.v1.LaunchApplicationDelete
+	(*LaunchApplicationDecide)(nil),    // 277: cadastre.fsm.v1.LaunchApplicationDecide
+	(*AllocationTokenCreate)(nil),      // 278: cadastre.fsm.v1.AllocationTokenCreate
+	(*AllocationTokenRevoke)(nil),      // 279: cadastre.fsm.v1.AllocationTokenRevoke
+	(*HostImport)(nil),                 // 280: cadastre.fsm.v1.HostImport
+	(*ObjectImport)(nil),               // 281: cadastre.fsm.v1.ObjectImport
+	(*FollowedSource)(nil),             // 282: cadastre.fsm.v1.FollowedSource
+	(*ImportFollow)(nil),               // 283: cadastre.fsm.v1.ImportFollow
+	(*ImportRun)(nil),                  // 284: cadastre.fsm.v1.ImportRun
+	(*ImportFinish)(nil),               // 285: cadastre.fsm.v1.ImportFinish
+	(*ImportedObject)(nil),             // 286: cadastre.fsm.v1.ImportedObject
+	(*ImportDryRun)(nil),               // 287: cadastre.fsm.v1.ImportDryRun
+	(*ImportedCheck)(nil),              // 288: cadastre.fsm.v1.ImportedCheck
+	(*ImportedDeadline)(nil),           // 289: cadastre.fsm.v1.ImportedDeadline
+	(*ImportedPeriod)(nil),             // 290: cadastre.fsm.v1.ImportedPeriod
+	(*ImportedPrices)(nil),             // 291: cadastre.fsm.v1.ImportedPrices
+	(*DomainImport)(nil),               // 292: cadastre.fsm.v1.DomainImport
+	(*ImportedHost)(nil),               // 293: cadastre.fsm.v1.ImportedHost
+	(*WebhookProgress_Report)(nil),     // 294: cadastre.fsm.v1.WebhookProgress.Report
+	(*EscrowStep_Count)(nil),           // 295: cadastre.fsm.v1.EscrowStep.Count
+	(*LordnStep_Result)(nil),           // 296: cadastre.fsm.v1.LordnStep.Result
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	9,   // 0: cadastre.fsm.v1.Envelope.commands:type_name -> cadastre.fsm.v1.Command
@@ -28640,416 +28779,418 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	7,   // 2: cadastre.fsm.v1.Command.actor:type_name -> cadastre.fsm.v1.Actor
 	8,   // 3: cadastre.fsm.v1.Command.request_id:type_name -> cadastre.fsm.v1.RequestID
 	15,  // 4: cadastre.fsm.v1.Command.seen:type_name -> cadastre.fsm.v1.Seen
-	141, // 5: cadastre.fsm.v1.Command.delegation_warning:type_name -> cadastre.fsm.v1.DelegationWarning
-	56,  // 6: cadastre.fsm.v1.Command.cluster_init:type_name -> cadastre.fsm.v1.ClusterInit
-	58,  // 7: cadastre.fsm.v1.Command.join_token_create:type_name -> cadastre.fsm.v1.JoinTokenCreate
-	59,  // 8: cadastre.fsm.v1.Command.node_join:type_name -> cadastre.fsm.v1.NodeJoin
-	60,  // 9: cadastre.fsm.v1.Command.node_remove:type_name -> cadastre.fsm.v1.NodeRemove
-	67,  // 10: cadastre.fsm.v1.Command.tick:type_name -> cadastre.fsm.v1.Tick
-	72,  // 11: cadastre.fsm.v1.Command.clock_set:type_name -> cadastre.fsm.v1.ClockSet
-	73,  // 12: cadastre.fsm.v1.Command.registrar_create:type_name -> cadastre.fsm.v1.RegistrarCreate
-	77,  // 13: cadastre.fsm.v1.Command.registrar_update:type_name -> cadastre.fsm.v1.RegistrarUpdate
-	75,  // 14: cadastre.fsm.v1.Command.registrar_test_pass:type_name -> cadastre.fsm.v1.RegistrarTestPass
-	79,  // 15: cadastre.fsm.v1.Command.tld_put:type_name -> cadastre.fsm.v1.TLDPut
-	188, // 16: cadastre.fsm.v1.Command.contact_create:type_name -> cadastre.fsm.v1.ContactCreate
-	189, // 17: cadastre.fsm.v1.Command.contact_update:type_name -> cadastre.fsm.v1.ContactUpdate
-	192, // 18: cadastre.fsm.v1.Command.contact_delete:type_name -> cadastre.fsm.v1.ContactDelete
-	193, // 19: cadastre.fsm.v1.Command.host_create:type_name -> cadastre.fsm.v1.HostCreate
-	194, // 20: cadastre.fsm.v1.Command.host_update:type_name -> cadastre.fsm.v1.HostUpdate
-	195, // 21: cadastre.fsm.v1.Command.host_delete:type_name -> cadastre.fsm.v1.HostDelete
-	201, // 22: cadastre.fsm.v1.Command.domain_create:type_name -> cadastre.fsm.v1.DomainCreate
-	202, // 23: cadastre.fsm.v1.Command.domain_update:type_name -> cadastre.fsm.v1.DomainUpdate
-	203, // 24: cadastre.fsm.v1.Command.domain_delete:type_name -> cadastre.fsm.v1.DomainDelete
-	204, // 25: cadastre.fsm.v1.Command.domain_renew:type_name -> cadastre.fsm.v1.DomainRenew
-	244, // 26: cadastre.fsm.v1.Command.zone_publish:type_name -> cadastre.fsm.v1.ZonePublish
-	234, // 27: cadastre.fsm.v1.Command.domain_transfer_request:type_name -> cadastre.fsm.v1.DomainTransferRequest
-	235, // 28: cadastre.fsm.v1.Command.domain_transfer_approve:type_name -> cadastre.fsm.v1.DomainTransferApprove
-	236, // 29: cadastre.fsm.v1.Command.domain_transfer_reject:type_name -> cadastre.fsm.v1.DomainTransferReject
-	237, // 30: cadastre.fsm.v1.Command.domain_transfer_cancel:type_name -> cadastre.fsm.v1.DomainTransferCancel
-	238, // 31: cadastre.fsm.v1.Command.contact_transfer_request:type_name -> cadastre.fsm.v1.ContactTransferRequest
-	239, // 32: cadastre.fsm.v1.Command.contact_transfer_approve:type_name -> cadastre.fsm.v1.ContactTransferApprove
-	240, // 33: cadastre.fsm.v1.Command.contact_transfer_reject:type_name -> cadastre.fsm.v1.ContactTransferReject
-	241, // 34: cadastre.fsm.v1.Command.contact_transfer_cancel:type_name -> cadastre.fsm.v1.ContactTransferCancel
-	243, // 35: cadastre.fsm.v1.Command.poll_ack:type_name -> cadastre.fsm.v1.PollAck
-	206, // 36: cadastre.fsm.v1.Command.domain_restore_request:type_name -> cadastre.fsm.v1.DomainRestoreRequest
-	207, // 37: cadastre.fsm.v1.Command.domain_restore_report:type_name -> cadastre.fsm.v1.DomainRestoreReport
-	78,  // 38: cadastre.fsm.v1.Command.registrar_password:type_name -> cadastre.fsm.v1.RegistrarPassword
-	209, // 39: cadastre.fsm.v1.Command.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
-	228, // 40: cadastre.fsm.v1.Command.host_server_update:type_name -> cadastre.fsm.v1.HostServerUpdate
-	229, // 41: cadastre.fsm.v1.Command.contact_server_update:type_name -> cadastre.fsm.v1.ContactServerUpdate
-	272, // 42: cadastre.fsm.v1.Command.launch_application_create:type_name -> cadastre.fsm.v1.LaunchApplicationCreate
-	273, // 43: cadastre.fsm.v1.Command.launch_application_update:type_name -> cadastre.fsm.v1.LaunchApplicationUpdate
-	274, // 44: cadastre.fsm.v1.Command.launch_application_delete:type_name -> cadastre.fsm.v1.LaunchApplicationDelete
-	275, // 45: cadastre.fsm.v1.Command.launch_application_decide:type_name -> cadastre.fsm.v1.LaunchApplicationDecide
-	276, // 46: cadastre.fsm.v1.Command.allocation_token_create:type_name -> cadastre.fsm.v1.AllocationTokenCreate
-	277, // 47: cadastre.fsm.v1.Command.allocation_token_revoke:type_name -> cadastre.fsm.v1.AllocationTokenRevoke
-	187, // 48: cadastre.fsm.v1.Command.auth_info_failure:type_name -> cadastre.fsm.v1.AuthInfoFailure
-	66,  // 49: cadastre.fsm.v1.Command.feature_level_raise:type_name -> cadastre.fsm.v1.FeatureLevelRaise
-	249, // 50: cadastre.fsm.v1.Command.org_create:type_name -> cadastre.fsm.v1.OrgCreate
-	250, // 51: cadastre.fsm.v1.Command.org_update:type_name -> cadastre.fsm.v1.OrgUpdate
-	251, // 52: cadastre.fsm.v1.Command.org_delete:type_name -> cadastre.fsm.v1.OrgDelete
-	252, // 53: cadastre.fsm.v1.Command.org_server_update:type_name -> cadastre.fsm.v1.OrgServerUpdate
-	253, // 54: cadastre.fsm.v1.Command.keyrelay_create:type_name -> cadastre.fsm.v1.KeyrelayCreate
-	170, // 55: cadastre.fsm.v1.Command.premium_load:type_name -> cadastre.fsm.v1.PremiumLoad
-	171, // 56: cadastre.fsm.v1.Command.premium_remove:type_name -> cadastre.fsm.v1.PremiumRemove
-	173, // 57: cadastre.fsm.v1.Command.idn_table_load:type_name -> cadastre.fsm.v1.IDNTableLoad
-	174, // 58: cadastre.fsm.v1.Command.idn_table_remove:type_name -> cadastre.fsm.v1.IDNTableRemove
-	175, // 59: cadastre.fsm.v1.Command.reserved_load:type_name -> cadastre.fsm.v1.ReservedLoad
-	176, // 60: cadastre.fsm.v1.Command.reserved_remove:type_name -> cadastre.fsm.v1.ReservedRemove
-	196, // 61: cadastre.fsm.v1.Command.host_return:type_name -> cadastre.fsm.v1.HostReturn
-	259, // 62: cadastre.fsm.v1.Command.maintenance_create:type_name -> cadastre.fsm.v1.MaintenanceCreate
-	260, // 63: cadastre.fsm.v1.Command.maintenance_update:type_name -> cadastre.fsm.v1.MaintenanceUpdate
-	261, // 64: cadastre.fsm.v1.Command.maintenance_cancel:type_name -> cadastre.fsm.v1.MaintenanceCancel
-	61,  // 65: cadastre.fsm.v1.Command.node_update:type_name -> cadastre.fsm.v1.NodeUpdate
-	62,  // 66: cadastre.fsm.v1.Command.node_role:type_name -> cadastre.fsm.v1.NodeRole
-	64,  // 67: cadastre.fsm.v1.Command.trust_put:type_name -> cadastre.fsm.v1.TrustPut
-	63,  // 68: cadastre.fsm.v1.Command.leader_transfer:type_name -> cadastre.fsm.v1.NodeDeed
-	63,  // 69: cadastre.fsm.v1.Command.node_certificate:type_name -> cadastre.fsm.v1.NodeDeed
-	65,  // 70: cadastre.fsm.v1.Command.operator_revoke:type_name -> cadastre.fsm.v1.OperatorRevoke
-	149, // 71: cadastre.fsm.v1.Command.zone_key_add:type_name -> cadastre.fsm.v1.ZoneKeyAdd
-	156, // 72: cadastre.fsm.v1.Command.zone_key_step:type_name -> cadastre.fsm.v1.ZoneKeyStep
-	158, // 73: cadastre.fsm.v1.Command.zone_key_ds_seen:type_name -> cadastre.fsm.v1.ZoneKeyDSSeen
-	163, // 74: cadastre.fsm.v1.Command.zone_key_retire:type_name -> cadastre.fsm.v1.ZoneKeyRetire
-	164, // 75: cadastre.fsm.v1.Command.zone_hold:type_name -> cadastre.fsm.v1.ZoneHold
-	165, // 76: cadastre.fsm.v1.Command.zone_release:type_name -> cadastre.fsm.v1.ZoneRelease
-	167, // 77: cadastre.fsm.v1.Command.zone_ds_gone:type_name -> cadastre.fsm.v1.ZoneDSGone
-	168, // 78: cadastre.fsm.v1.Command.zone_key_ds_removed:type_name -> cadastre.fsm.v1.ZoneKeyDSRemoved
-	166, // 79: cadastre.fsm.v1.Command.zone_serial_raise:type_name -> cadastre.fsm.v1.ZoneSerialRaise
-	150, // 80: cadastre.fsm.v1.Command.zone_key_import:type_name -> cadastre.fsm.v1.ZoneKeyImport
-	152, // 81: cadastre.fsm.v1.Command.numbers_raise:type_name -> cadastre.fsm.v1.NumbersRaise
-	154, // 82: cadastre.fsm.v1.Command.periods_resume:type_name -> cadastre.fsm.v1.PeriodsResume
-	151, // 83: cadastre.fsm.v1.Command.zone_keys_adopt:type_name -> cadastre.fsm.v1.ZoneKeysAdopt
-	71,  // 84: cadastre.fsm.v1.Command.report_sent:type_name -> cadastre.fsm.v1.ReportSent
-	159, // 85: cadastre.fsm.v1.Command.zone_ds_missing:type_name -> cadastre.fsm.v1.ZoneDSMissing
-	161, // 86: cadastre.fsm.v1.Command.zone_walked:type_name -> cadastre.fsm.v1.ZoneWalked
-	160, // 87: cadastre.fsm.v1.Command.zone_ds_ttl_seen:type_name -> cadastre.fsm.v1.ZoneDSTTLSeen
-	144, // 88: cadastre.fsm.v1.Command.disclosure_grant:type_name -> cadastre.fsm.v1.DisclosureGrant
-	146, // 89: cadastre.fsm.v1.Command.disclosure_revoke:type_name -> cadastre.fsm.v1.DisclosureRevoke
-	147, // 90: cadastre.fsm.v1.Command.disclosure_record:type_name -> cadastre.fsm.v1.DisclosureRecord
-	124, // 91: cadastre.fsm.v1.Command.escrow_send:type_name -> cadastre.fsm.v1.EscrowSend
-	133, // 92: cadastre.fsm.v1.Command.escrow_step:type_name -> cadastre.fsm.v1.EscrowStep
-	278, // 93: cadastre.fsm.v1.Command.host_import:type_name -> cadastre.fsm.v1.HostImport
-	290, // 94: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
-	279, // 95: cadastre.fsm.v1.Command.object_import:type_name -> cadastre.fsm.v1.ObjectImport
-	281, // 96: cadastre.fsm.v1.Command.import_follow:type_name -> cadastre.fsm.v1.ImportFollow
-	282, // 97: cadastre.fsm.v1.Command.import_run:type_name -> cadastre.fsm.v1.ImportRun
-	283, // 98: cadastre.fsm.v1.Command.import_finish:type_name -> cadastre.fsm.v1.ImportFinish
-	210, // 99: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
-	211, // 100: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
-	214, // 101: cadastre.fsm.v1.Command.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
-	217, // 102: cadastre.fsm.v1.Command.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
-	224, // 103: cadastre.fsm.v1.Command.plan_add:type_name -> cadastre.fsm.v1.PlanAdd
-	225, // 104: cadastre.fsm.v1.Command.plan_start:type_name -> cadastre.fsm.v1.PlanStart
-	225, // 105: cadastre.fsm.v1.Command.undo:type_name -> cadastre.fsm.v1.PlanStart
-	226, // 106: cadastre.fsm.v1.Command.plan_stop:type_name -> cadastre.fsm.v1.PlanStop
-	227, // 107: cadastre.fsm.v1.Command.surge_dismiss:type_name -> cadastre.fsm.v1.SurgeDismiss
-	120, // 108: cadastre.fsm.v1.Command.tld_remove:type_name -> cadastre.fsm.v1.TLDRemove
-	80,  // 109: cadastre.fsm.v1.Command.person_set:type_name -> cadastre.fsm.v1.PersonSet
-	119, // 110: cadastre.fsm.v1.Command.person_remove:type_name -> cadastre.fsm.v1.PersonRemove
-	48,  // 111: cadastre.fsm.v1.Command.session_open:type_name -> cadastre.fsm.v1.SessionOpen
-	49,  // 112: cadastre.fsm.v1.Command.session_use:type_name -> cadastre.fsm.v1.SessionUse
-	50,  // 113: cadastre.fsm.v1.Command.login_end:type_name -> cadastre.fsm.v1.LoginEnd
-	51,  // 114: cadastre.fsm.v1.Command.login_refuse:type_name -> cadastre.fsm.v1.LoginRefuse
-	52,  // 115: cadastre.fsm.v1.Command.passkey_add:type_name -> cadastre.fsm.v1.PasskeyAdd
-	53,  // 116: cadastre.fsm.v1.Command.api_token_create:type_name -> cadastre.fsm.v1.APITokenCreate
-	54,  // 117: cadastre.fsm.v1.Command.api_token_revoke:type_name -> cadastre.fsm.v1.APITokenRevoke
-	55,  // 118: cadastre.fsm.v1.Command.api_tokens_resume:type_name -> cadastre.fsm.v1.APITokensResume
-	115, // 119: cadastre.fsm.v1.Command.approval_rules:type_name -> cadastre.fsm.v1.ApprovalRules
-	116, // 120: cadastre.fsm.v1.Command.approval_decide:type_name -> cadastre.fsm.v1.ApprovalDecide
-	118, // 121: cadastre.fsm.v1.Command.call_propose:type_name -> cadastre.fsm.v1.CallPropose
-	117, // 122: cadastre.fsm.v1.Command.call_end:type_name -> cadastre.fsm.v1.CallEnd
-	82,  // 123: cadastre.fsm.v1.Command.case_open:type_name -> cadastre.fsm.v1.CaseOpen
-	83,  // 124: cadastre.fsm.v1.Command.case_act:type_name -> cadastre.fsm.v1.CaseAct
-	113, // 125: cadastre.fsm.v1.Command.case_close:type_name -> cadastre.fsm.v1.CaseClose
-	84,  // 126: cadastre.fsm.v1.Command.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
-	85,  // 127: cadastre.fsm.v1.Command.domain_unlock:type_name -> cadastre.fsm.v1.DomainUnlock
-	87,  // 128: cadastre.fsm.v1.Command.contact_disclose:type_name -> cadastre.fsm.v1.ContactDisclose
-	86,  // 129: cadastre.fsm.v1.Command.freeze:type_name -> cadastre.fsm.v1.Freeze
-	88,  // 130: cadastre.fsm.v1.Command.note_add:type_name -> cadastre.fsm.v1.NoteAdd
-	125, // 131: cadastre.fsm.v1.Command.outbox_lease:type_name -> cadastre.fsm.v1.OutboxLease
-	126, // 132: cadastre.fsm.v1.Command.outbox_hold:type_name -> cadastre.fsm.v1.OutboxHold
-	129, // 133: cadastre.fsm.v1.Command.webhook_set:type_name -> cadastre.fsm.v1.WebhookSet
-	130, // 134: cadastre.fsm.v1.Command.webhook_remove:type_name -> cadastre.fsm.v1.WebhookName
-	130, // 135: cadastre.fsm.v1.Command.webhook_test:type_name -> cadastre.fsm.v1.WebhookName
-	131, // 136: cadastre.fsm.v1.Command.webhook_progress:type_name -> cadastre.fsm.v1.WebhookProgress
-	267, // 137: cadastre.fsm.v1.Command.tmch_authority:type_name -> cadastre.fsm.v1.TmchAuthority
-	269, // 138: cadastre.fsm.v1.Command.tmch_load:type_name -> cadastre.fsm.v1.TmchLoad
-	270, // 139: cadastre.fsm.v1.Command.lordn_step:type_name -> cadastre.fsm.v1.LordnStep
-	271, // 140: cadastre.fsm.v1.Command.lordn_decide:type_name -> cadastre.fsm.v1.LordnDecide
-	89,  // 141: cadastre.fsm.v1.Command.contact_verify:type_name -> cadastre.fsm.v1.ContactVerify
-	142, // 142: cadastre.fsm.v1.Command.delegation_report:type_name -> cadastre.fsm.v1.DelegationReport
-	41,  // 143: cadastre.fsm.v1.Command.contact_erase:type_name -> cadastre.fsm.v1.ContactErase
-	44,  // 144: cadastre.fsm.v1.Command.erasure_repeat:type_name -> cadastre.fsm.v1.ErasureRepeat
-	47,  // 145: cadastre.fsm.v1.Command.retention_set:type_name -> cadastre.fsm.v1.RetentionSet
-	43,  // 146: cadastre.fsm.v1.Command.text_erase:type_name -> cadastre.fsm.v1.TextErase
+	143, // 5: cadastre.fsm.v1.Command.delegation_warning:type_name -> cadastre.fsm.v1.DelegationWarning
+	58,  // 6: cadastre.fsm.v1.Command.cluster_init:type_name -> cadastre.fsm.v1.ClusterInit
+	60,  // 7: cadastre.fsm.v1.Command.join_token_create:type_name -> cadastre.fsm.v1.JoinTokenCreate
+	61,  // 8: cadastre.fsm.v1.Command.node_join:type_name -> cadastre.fsm.v1.NodeJoin
+	62,  // 9: cadastre.fsm.v1.Command.node_remove:type_name -> cadastre.fsm.v1.NodeRemove
+	69,  // 10: cadastre.fsm.v1.Command.tick:type_name -> cadastre.fsm.v1.Tick
+	74,  // 11: cadastre.fsm.v1.Command.clock_set:type_name -> cadastre.fsm.v1.ClockSet
+	75,  // 12: cadastre.fsm.v1.Command.registrar_create:type_name -> cadastre.fsm.v1.RegistrarCreate
+	79,  // 13: cadastre.fsm.v1.Command.registrar_update:type_name -> cadastre.fsm.v1.RegistrarUpdate
+	77,  // 14: cadastre.fsm.v1.Command.registrar_test_pass:type_name -> cadastre.fsm.v1.RegistrarTestPass
+	81,  // 15: cadastre.fsm.v1.Command.tld_put:type_name -> cadastre.fsm.v1.TLDPut
+	190, // 16: cadastre.fsm.v1.Command.contact_create:type_name -> cadastre.fsm.v1.ContactCreate
+	191, // 17: cadastre.fsm.v1.Command.contact_update:type_name -> cadastre.fsm.v1.ContactUpdate
+	194, // 18: cadastre.fsm.v1.Command.contact_delete:type_name -> cadastre.fsm.v1.ContactDelete
+	195, // 19: cadastre.fsm.v1.Command.host_create:type_name -> cadastre.fsm.v1.HostCreate
+	196, // 20: cadastre.fsm.v1.Command.host_update:type_name -> cadastre.fsm.v1.HostUpdate
+	197, // 21: cadastre.fsm.v1.Command.host_delete:type_name -> cadastre.fsm.v1.HostDelete
+	203, // 22: cadastre.fsm.v1.Command.domain_create:type_name -> cadastre.fsm.v1.DomainCreate
+	204, // 23: cadastre.fsm.v1.Command.domain_update:type_name -> cadastre.fsm.v1.DomainUpdate
+	205, // 24: cadastre.fsm.v1.Command.domain_delete:type_name -> cadastre.fsm.v1.DomainDelete
+	206, // 25: cadastre.fsm.v1.Command.domain_renew:type_name -> cadastre.fsm.v1.DomainRenew
+	246, // 26: cadastre.fsm.v1.Command.zone_publish:type_name -> cadastre.fsm.v1.ZonePublish
+	236, // 27: cadastre.fsm.v1.Command.domain_transfer_request:type_name -> cadastre.fsm.v1.DomainTransferRequest
+	237, // 28: cadastre.fsm.v1.Command.domain_transfer_approve:type_name -> cadastre.fsm.v1.DomainTransferApprove
+	238, // 29: cadastre.fsm.v1.Command.domain_transfer_reject:type_name -> cadastre.fsm.v1.DomainTransferReject
+	239, // 30: cadastre.fsm.v1.Command.domain_transfer_cancel:type_name -> cadastre.fsm.v1.DomainTransferCancel
+	240, // 31: cadastre.fsm.v1.Command.contact_transfer_request:type_name -> cadastre.fsm.v1.ContactTransferRequest
+	241, // 32: cadastre.fsm.v1.Command.contact_transfer_approve:type_name -> cadastre.fsm.v1.ContactTransferApprove
+	242, // 33: cadastre.fsm.v1.Command.contact_transfer_reject:type_name -> cadastre.fsm.v1.ContactTransferReject
+	243, // 34: cadastre.fsm.v1.Command.contact_transfer_cancel:type_name -> cadastre.fsm.v1.ContactTransferCancel
+	245, // 35: cadastre.fsm.v1.Command.poll_ack:type_name -> cadastre.fsm.v1.PollAck
+	208, // 36: cadastre.fsm.v1.Command.domain_restore_request:type_name -> cadastre.fsm.v1.DomainRestoreRequest
+	209, // 37: cadastre.fsm.v1.Command.domain_restore_report:type_name -> cadastre.fsm.v1.DomainRestoreReport
+	80,  // 38: cadastre.fsm.v1.Command.registrar_password:type_name -> cadastre.fsm.v1.RegistrarPassword
+	211, // 39: cadastre.fsm.v1.Command.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
+	230, // 40: cadastre.fsm.v1.Command.host_server_update:type_name -> cadastre.fsm.v1.HostServerUpdate
+	231, // 41: cadastre.fsm.v1.Command.contact_server_update:type_name -> cadastre.fsm.v1.ContactServerUpdate
+	274, // 42: cadastre.fsm.v1.Command.launch_application_create:type_name -> cadastre.fsm.v1.LaunchApplicationCreate
+	275, // 43: cadastre.fsm.v1.Command.launch_application_update:type_name -> cadastre.fsm.v1.LaunchApplicationUpdate
+	276, // 44: cadastre.fsm.v1.Command.launch_application_delete:type_name -> cadastre.fsm.v1.LaunchApplicationDelete
+	277, // 45: cadastre.fsm.v1.Command.launch_application_decide:type_name -> cadastre.fsm.v1.LaunchApplicationDecide
+	278, // 46: cadastre.fsm.v1.Command.allocation_token_create:type_name -> cadastre.fsm.v1.AllocationTokenCreate
+	279, // 47: cadastre.fsm.v1.Command.allocation_token_revoke:type_name -> cadastre.fsm.v1.AllocationTokenRevoke
+	189, // 48: cadastre.fsm.v1.Command.auth_info_failure:type_name -> cadastre.fsm.v1.AuthInfoFailure
+	68,  // 49: cadastre.fsm.v1.Command.feature_level_raise:type_name -> cadastre.fsm.v1.FeatureLevelRaise
+	251, // 50: cadastre.fsm.v1.Command.org_create:type_name -> cadastre.fsm.v1.OrgCreate
+	252, // 51: cadastre.fsm.v1.Command.org_update:type_name -> cadastre.fsm.v1.OrgUpdate
+	253, // 52: cadastre.fsm.v1.Command.org_delete:type_name -> cadastre.fsm.v1.OrgDelete
+	254, // 53: cadastre.fsm.v1.Command.org_server_update:type_name -> cadastre.fsm.v1.OrgServerUpdate
+	255, // 54: cadastre.fsm.v1.Command.keyrelay_create:type_name -> cadastre.fsm.v1.KeyrelayCreate
+	172, // 55: cadastre.fsm.v1.Command.premium_load:type_name -> cadastre.fsm.v1.PremiumLoad
+	173, // 56: cadastre.fsm.v1.Command.premium_remove:type_name -> cadastre.fsm.v1.PremiumRemove
+	175, // 57: cadastre.fsm.v1.Command.idn_table_load:type_name -> cadastre.fsm.v1.IDNTableLoad
+	176, // 58: cadastre.fsm.v1.Command.idn_table_remove:type_name -> cadastre.fsm.v1.IDNTableRemove
+	177, // 59: cadastre.fsm.v1.Command.reserved_load:type_name -> cadastre.fsm.v1.ReservedLoad
+	178, // 60: cadastre.fsm.v1.Command.reserved_remove:type_name -> cadastre.fsm.v1.ReservedRemove
+	198, // 61: cadastre.fsm.v1.Command.host_return:type_name -> cadastre.fsm.v1.HostReturn
+	261, // 62: cadastre.fsm.v1.Command.maintenance_create:type_name -> cadastre.fsm.v1.MaintenanceCreate
+	262, // 63: cadastre.fsm.v1.Command.maintenance_update:type_name -> cadastre.fsm.v1.MaintenanceUpdate
+	263, // 64: cadastre.fsm.v1.Command.maintenance_cancel:type_name -> cadastre.fsm.v1.MaintenanceCancel
+	63,  // 65: cadastre.fsm.v1.Command.node_update:type_name -> cadastre.fsm.v1.NodeUpdate
+	64,  // 66: cadastre.fsm.v1.Command.node_role:type_name -> cadastre.fsm.v1.NodeRole
+	66,  // 67: cadastre.fsm.v1.Command.trust_put:type_name -> cadastre.fsm.v1.TrustPut
+	65,  // 68: cadastre.fsm.v1.Command.leader_transfer:type_name -> cadastre.fsm.v1.NodeDeed
+	65,  // 69: cadastre.fsm.v1.Command.node_certificate:type_name -> cadastre.fsm.v1.NodeDeed
+	67,  // 70: cadastre.fsm.v1.Command.operator_revoke:type_name -> cadastre.fsm.v1.OperatorRevoke
+	151, // 71: cadastre.fsm.v1.Command.zone_key_add:type_name -> cadastre.fsm.v1.ZoneKeyAdd
+	158, // 72: cadastre.fsm.v1.Command.zone_key_step:type_name -> cadastre.fsm.v1.ZoneKeyStep
+	160, // 73: cadastre.fsm.v1.Command.zone_key_ds_seen:type_name -> cadastre.fsm.v1.ZoneKeyDSSeen
+	165, // 74: cadastre.fsm.v1.Command.zone_key_retire:type_name -> cadastre.fsm.v1.ZoneKeyRetire
+	166, // 75: cadastre.fsm.v1.Command.zone_hold:type_name -> cadastre.fsm.v1.ZoneHold
+	167, // 76: cadastre.fsm.v1.Command.zone_release:type_name -> cadastre.fsm.v1.ZoneRelease
+	169, // 77: cadastre.fsm.v1.Command.zone_ds_gone:type_name -> cadastre.fsm.v1.ZoneDSGone
+	170, // 78: cadastre.fsm.v1.Command.zone_key_ds_removed:type_name -> cadastre.fsm.v1.ZoneKeyDSRemoved
+	168, // 79: cadastre.fsm.v1.Command.zone_serial_raise:type_name -> cadastre.fsm.v1.ZoneSerialRaise
+	152, // 80: cadastre.fsm.v1.Command.zone_key_import:type_name -> cadastre.fsm.v1.ZoneKeyImport
+	154, // 81: cadastre.fsm.v1.Command.numbers_raise:type_name -> cadastre.fsm.v1.NumbersRaise
+	156, // 82: cadastre.fsm.v1.Command.periods_resume:type_name -> cadastre.fsm.v1.PeriodsResume
+	153, // 83: cadastre.fsm.v1.Command.zone_keys_adopt:type_name -> cadastre.fsm.v1.ZoneKeysAdopt
+	73,  // 84: cadastre.fsm.v1.Command.report_sent:type_name -> cadastre.fsm.v1.ReportSent
+	161, // 85: cadastre.fsm.v1.Command.zone_ds_missing:type_name -> cadastre.fsm.v1.ZoneDSMissing
+	163, // 86: cadastre.fsm.v1.Command.zone_walked:type_name -> cadastre.fsm.v1.ZoneWalked
+	162, // 87: cadastre.fsm.v1.Command.zone_ds_ttl_seen:type_name -> cadastre.fsm.v1.ZoneDSTTLSeen
+	146, // 88: cadastre.fsm.v1.Command.disclosure_grant:type_name -> cadastre.fsm.v1.DisclosureGrant
+	148, // 89: cadastre.fsm.v1.Command.disclosure_revoke:type_name -> cadastre.fsm.v1.DisclosureRevoke
+	149, // 90: cadastre.fsm.v1.Command.disclosure_record:type_name -> cadastre.fsm.v1.DisclosureRecord
+	126, // 91: cadastre.fsm.v1.Command.escrow_send:type_name -> cadastre.fsm.v1.EscrowSend
+	135, // 92: cadastre.fsm.v1.Command.escrow_step:type_name -> cadastre.fsm.v1.EscrowStep
+	280, // 93: cadastre.fsm.v1.Command.host_import:type_name -> cadastre.fsm.v1.HostImport
+	292, // 94: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
+	281, // 95: cadastre.fsm.v1.Command.object_import:type_name -> cadastre.fsm.v1.ObjectImport
+	283, // 96: cadastre.fsm.v1.Command.import_follow:type_name -> cadastre.fsm.v1.ImportFollow
+	284, // 97: cadastre.fsm.v1.Command.import_run:type_name -> cadastre.fsm.v1.ImportRun
+	285, // 98: cadastre.fsm.v1.Command.import_finish:type_name -> cadastre.fsm.v1.ImportFinish
+	212, // 99: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
+	213, // 100: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
+	216, // 101: cadastre.fsm.v1.Command.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
+	219, // 102: cadastre.fsm.v1.Command.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
+	226, // 103: cadastre.fsm.v1.Command.plan_add:type_name -> cadastre.fsm.v1.PlanAdd
+	227, // 104: cadastre.fsm.v1.Command.plan_start:type_name -> cadastre.fsm.v1.PlanStart
+	227, // 105: cadastre.fsm.v1.Command.undo:type_name -> cadastre.fsm.v1.PlanStart
+	228, // 106: cadastre.fsm.v1.Command.plan_stop:type_name -> cadastre.fsm.v1.PlanStop
+	229, // 107: cadastre.fsm.v1.Command.surge_dismiss:type_name -> cadastre.fsm.v1.SurgeDismiss
+	122, // 108: cadastre.fsm.v1.Command.tld_remove:type_name -> cadastre.fsm.v1.TLDRemove
+	82,  // 109: cadastre.fsm.v1.Command.person_set:type_name -> cadastre.fsm.v1.PersonSet
+	121, // 110: cadastre.fsm.v1.Command.person_remove:type_name -> cadastre.fsm.v1.PersonRemove
+	50,  // 111: cadastre.fsm.v1.Command.session_open:type_name -> cadastre.fsm.v1.SessionOpen
+	51,  // 112: cadastre.fsm.v1.Command.session_use:type_name -> cadastre.fsm.v1.SessionUse
+	52,  // 113: cadastre.fsm.v1.Command.login_end:type_name -> cadastre.fsm.v1.LoginEnd
+	53,  // 114: cadastre.fsm.v1.Command.login_refuse:type_name -> cadastre.fsm.v1.LoginRefuse
+	54,  // 115: cadastre.fsm.v1.Command.passkey_add:type_name -> cadastre.fsm.v1.PasskeyAdd
+	55,  // 116: cadastre.fsm.v1.Command.api_token_create:type_name -> cadastre.fsm.v1.APITokenCreate
+	56,  // 117: cadastre.fsm.v1.Command.api_token_revoke:type_name -> cadastre.fsm.v1.APITokenRevoke
+	57,  // 118: cadastre.fsm.v1.Command.api_tokens_resume:type_name -> cadastre.fsm.v1.APITokensResume
+	117, // 119: cadastre.fsm.v1.Command.approval_rules:type_name -> cadastre.fsm.v1.ApprovalRules
+	118, // 120: cadastre.fsm.v1.Command.approval_decide:type_name -> cadastre.fsm.v1.ApprovalDecide
+	120, // 121: cadastre.fsm.v1.Command.call_propose:type_name -> cadastre.fsm.v1.CallPropose
+	119, // 122: cadastre.fsm.v1.Command.call_end:type_name -> cadastre.fsm.v1.CallEnd
+	84,  // 123: cadastre.fsm.v1.Command.case_open:type_name -> cadastre.fsm.v1.CaseOpen
+	85,  // 124: cadastre.fsm.v1.Command.case_act:type_name -> cadastre.fsm.v1.CaseAct
+	115, // 125: cadastre.fsm.v1.Command.case_close:type_name -> cadastre.fsm.v1.CaseClose
+	86,  // 126: cadastre.fsm.v1.Command.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
+	87,  // 127: cadastre.fsm.v1.Command.domain_unlock:type_name -> cadastre.fsm.v1.DomainUnlock
+	89,  // 128: cadastre.fsm.v1.Command.contact_disclose:type_name -> cadastre.fsm.v1.ContactDisclose
+	88,  // 129: cadastre.fsm.v1.Command.freeze:type_name -> cadastre.fsm.v1.Freeze
+	90,  // 130: cadastre.fsm.v1.Command.note_add:type_name -> cadastre.fsm.v1.NoteAdd
+	127, // 131: cadastre.fsm.v1.Command.outbox_lease:type_name -> cadastre.fsm.v1.OutboxLease
+	128, // 132: cadastre.fsm.v1.Command.outbox_hold:type_name -> cadastre.fsm.v1.OutboxHold
+	131, // 133: cadastre.fsm.v1.Command.webhook_set:type_name -> cadastre.fsm.v1.WebhookSet
+	132, // 134: cadastre.fsm.v1.Command.webhook_remove:type_name -> cadastre.fsm.v1.WebhookName
+	132, // 135: cadastre.fsm.v1.Command.webhook_test:type_name -> cadastre.fsm.v1.WebhookName
+	133, // 136: cadastre.fsm.v1.Command.webhook_progress:type_name -> cadastre.fsm.v1.WebhookProgress
+	269, // 137: cadastre.fsm.v1.Command.tmch_authority:type_name -> cadastre.fsm.v1.TmchAuthority
+	271, // 138: cadastre.fsm.v1.Command.tmch_load:type_name -> cadastre.fsm.v1.TmchLoad
+	272, // 139: cadastre.fsm.v1.Command.lordn_step:type_name -> cadastre.fsm.v1.LordnStep
+	273, // 140: cadastre.fsm.v1.Command.lordn_decide:type_name -> cadastre.fsm.v1.LordnDecide
+	91,  // 141: cadastre.fsm.v1.Command.contact_verify:type_name -> cadastre.fsm.v1.ContactVerify
+	144, // 142: cadastre.fsm.v1.Command.delegation_report:type_name -> cadastre.fsm.v1.DelegationReport
+	43,  // 143: cadastre.fsm.v1.Command.contact_erase:type_name -> cadastre.fsm.v1.ContactErase
+	46,  // 144: cadastre.fsm.v1.Command.erasure_repeat:type_name -> cadastre.fsm.v1.ErasureRepeat
+	49,  // 145: cadastre.fsm.v1.Command.retention_set:type_name -> cadastre.fsm.v1.RetentionSet
+	45,  // 146: cadastre.fsm.v1.Command.text_erase:type_name -> cadastre.fsm.v1.TextErase
 	16,  // 147: cadastre.fsm.v1.Command.billing_book:type_name -> cadastre.fsm.v1.BillingBook
 	25,  // 148: cadastre.fsm.v1.Command.billing_settings:type_name -> cadastre.fsm.v1.BillingSettings
 	26,  // 149: cadastre.fsm.v1.Command.billing_close:type_name -> cadastre.fsm.v1.BillingClose
-	39,  // 150: cadastre.fsm.v1.Command.billing_resume:type_name -> cadastre.fsm.v1.BillingResume
+	41,  // 150: cadastre.fsm.v1.Command.billing_resume:type_name -> cadastre.fsm.v1.BillingResume
 	28,  // 151: cadastre.fsm.v1.Command.billing_import:type_name -> cadastre.fsm.v1.BillingImport
 	32,  // 152: cadastre.fsm.v1.Command.billing_decide:type_name -> cadastre.fsm.v1.BillingDecide
 	34,  // 153: cadastre.fsm.v1.Command.billing_waive:type_name -> cadastre.fsm.v1.BillingWaive
 	35,  // 154: cadastre.fsm.v1.Command.billing_release:type_name -> cadastre.fsm.v1.BillingRelease
 	36,  // 155: cadastre.fsm.v1.Command.billing_request:type_name -> cadastre.fsm.v1.BillingRequest
 	38,  // 156: cadastre.fsm.v1.Command.portal_renew:type_name -> cadastre.fsm.v1.PortalRenew
-	37,  // 157: cadastre.fsm.v1.Command.customer_join:type_name -> cadastre.fsm.v1.CustomerJoin
-	114, // 158: cadastre.fsm.v1.Command.case_release:type_name -> cadastre.fsm.v1.CaseRelease
-	212, // 159: cadastre.fsm.v1.Command.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
-	213, // 160: cadastre.fsm.v1.Command.domain_server_renew:type_name -> cadastre.fsm.v1.DomainServerRenew
-	91,  // 161: cadastre.fsm.v1.Command.contact_verification_request:type_name -> cadastre.fsm.v1.ContactVerificationRequest
-	107, // 162: cadastre.fsm.v1.Command.data_request_add:type_name -> cadastre.fsm.v1.DataRequestAdd
-	108, // 163: cadastre.fsm.v1.Command.data_request_answer:type_name -> cadastre.fsm.v1.DataRequestAnswer
-	109, // 164: cadastre.fsm.v1.Command.abuse_report_add:type_name -> cadastre.fsm.v1.AbuseReportAdd
-	110, // 165: cadastre.fsm.v1.Command.abuse_report_decide:type_name -> cadastre.fsm.v1.AbuseReportDecide
-	112, // 166: cadastre.fsm.v1.Command.abuse_report_erase:type_name -> cadastre.fsm.v1.AbuseReportErase
-	111, // 167: cadastre.fsm.v1.Command.abuse_reports_dismiss:type_name -> cadastre.fsm.v1.AbuseReportsDismiss
-	177, // 168: cadastre.fsm.v1.Command.ds_follow:type_name -> cadastre.fsm.v1.DSFollow
-	178, // 169: cadastre.fsm.v1.Command.ds_rollback:type_name -> cadastre.fsm.v1.DSRollback
-	179, // 170: cadastre.fsm.v1.Command.servers_follow:type_name -> cadastre.fsm.v1.ServersFollow
-	10,  // 171: cadastre.fsm.v1.Command.secret_end:type_name -> cadastre.fsm.v1.SecretEnd
-	11,  // 172: cadastre.fsm.v1.Command.answer_keep:type_name -> cadastre.fsm.v1.AnswerKeep
-	92,  // 173: cadastre.fsm.v1.Command.mail_step:type_name -> cadastre.fsm.v1.MailStep
-	94,  // 174: cadastre.fsm.v1.Command.mail_set:type_name -> cadastre.fsm.v1.MailSet
-	95,  // 175: cadastre.fsm.v1.Command.mail_decide:type_name -> cadastre.fsm.v1.MailDecide
-	96,  // 176: cadastre.fsm.v1.Command.mail_confirm:type_name -> cadastre.fsm.v1.MailConfirm
-	97,  // 177: cadastre.fsm.v1.Command.portal_link:type_name -> cadastre.fsm.v1.PortalLink
-	98,  // 178: cadastre.fsm.v1.Command.portal_login:type_name -> cadastre.fsm.v1.PortalLogin
-	99,  // 179: cadastre.fsm.v1.Command.portal_logout:type_name -> cadastre.fsm.v1.PortalLogout
-	100, // 180: cadastre.fsm.v1.Command.portal_verify:type_name -> cadastre.fsm.v1.PortalVerify
-	102, // 181: cadastre.fsm.v1.Command.portal_request:type_name -> cadastre.fsm.v1.PortalRequest
-	103, // 182: cadastre.fsm.v1.Command.portal_confirm:type_name -> cadastre.fsm.v1.PortalConfirm
-	104, // 183: cadastre.fsm.v1.Command.portal_withdraw:type_name -> cadastre.fsm.v1.PortalWithdraw
-	105, // 184: cadastre.fsm.v1.Command.portal_decide:type_name -> cadastre.fsm.v1.PortalDecide
-	106, // 185: cadastre.fsm.v1.Command.applications_dismiss:type_name -> cadastre.fsm.v1.ApplicationsDismiss
-	12,  // 186: cadastre.fsm.v1.Result.errors:type_name -> cadastre.fsm.v1.FieldError
-	284, // 187: cadastre.fsm.v1.Result.forecasts:type_name -> cadastre.fsm.v1.ImportedObject
-	242, // 188: cadastre.fsm.v1.Result.transfer:type_name -> cadastre.fsm.v1.Transfer
-	14,  // 189: cadastre.fsm.v1.Result.account:type_name -> cadastre.fsm.v1.Account
-	18,  // 190: cadastre.fsm.v1.BillingTaxChange.tax:type_name -> cadastre.fsm.v1.BillingTax
-	18,  // 191: cadastre.fsm.v1.RecoveredSum.tax:type_name -> cadastre.fsm.v1.BillingTax
-	17,  // 192: cadastre.fsm.v1.BillingDetails.party:type_name -> cadastre.fsm.v1.BillingParty
-	18,  // 193: cadastre.fsm.v1.BillingDetails.tax:type_name -> cadastre.fsm.v1.BillingTax
-	19,  // 194: cadastre.fsm.v1.BillingDetails.tax_changes:type_name -> cadastre.fsm.v1.BillingTaxChange
-	17,  // 195: cadastre.fsm.v1.BillingSettings.seller:type_name -> cadastre.fsm.v1.BillingParty
-	23,  // 196: cadastre.fsm.v1.BillingSettings.bank_accounts:type_name -> cadastre.fsm.v1.BillingBankAccount
-	18,  // 197: cadastre.fsm.v1.BillingSettings.tax:type_name -> cadastre.fsm.v1.BillingTax
-	27,  // 198: cadastre.fsm.v1.BillingSettings.offsets:type_name -> cadastre.fsm.v1.BillingOffset
-	24,  // 199: cadastre.fsm.v1.BillingSettings.texts:type_name -> cadastre.fsm.v1.BillingText
-	19,  // 200: cadastre.fsm.v1.BillingSettings.tax_changes:type_name -> cadastre.fsm.v1.BillingTaxChange
-	20,  // 201: cadastre.fsm.v1.BillingSettings.exchange_rates:type_name -> cadastre.fsm.v1.BillingExchangeRate
-	31,  // 202: cadastre.fsm.v1.BillingImport.payments:type_name -> cadastre.fsm.v1.BankPayment
-	30,  // 203: cadastre.fsm.v1.BillingImport.days:type_name -> cadastre.fsm.v1.BankDay
-	29,  // 204: cadastre.fsm.v1.BillingImport.layout:type_name -> cadastre.fsm.v1.BankLayout
-	33,  // 205: cadastre.fsm.v1.BillingDecide.shares:type_name -> cadastre.fsm.v1.PaymentShare
-	36,  // 206: cadastre.fsm.v1.PortalRenew.request:type_name -> cadastre.fsm.v1.BillingRequest
-	40,  // 207: cadastre.fsm.v1.BillingResume.invoices:type_name -> cadastre.fsm.v1.RecoveredInvoice
-	18,  // 208: cadastre.fsm.v1.RecoveredInvoice.tax:type_name -> cadastre.fsm.v1.BillingTax
-	21,  // 209: cadastre.fsm.v1.RecoveredInvoice.sums:type_name -> cadastre.fsm.v1.RecoveredSum
-	42,  // 210: cadastre.fsm.v1.ContactErase.contacts:type_name -> cadastre.fsm.v1.ConfirmedContact
-	45,  // 211: cadastre.fsm.v1.ErasureRepeat.erasure:type_name -> cadastre.fsm.v1.Erasure
-	46,  // 212: cadastre.fsm.v1.Erasure.fields:type_name -> cadastre.fsm.v1.ErasedField
-	57,  // 213: cadastre.fsm.v1.ClusterInit.first_node:type_name -> cadastre.fsm.v1.Node
-	57,  // 214: cadastre.fsm.v1.NodeJoin.node:type_name -> cadastre.fsm.v1.Node
-	68,  // 215: cadastre.fsm.v1.Tick.activity:type_name -> cadastre.fsm.v1.ActivityBatch
-	70,  // 216: cadastre.fsm.v1.ActivityBatch.counts:type_name -> cadastre.fsm.v1.ActivityCount
-	69,  // 217: cadastre.fsm.v1.ActivityBatch.uptimes:type_name -> cadastre.fsm.v1.Uptime
-	125, // 218: cadastre.fsm.v1.ReportSent.lease:type_name -> cadastre.fsm.v1.OutboxLease
-	76,  // 219: cadastre.fsm.v1.RegistrarCreate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	74,  // 220: cadastre.fsm.v1.RegistrarCreate.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
-	74,  // 221: cadastre.fsm.v1.RegistrarCreate.issued_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
-	22,  // 222: cadastre.fsm.v1.RegistrarUpdate.billing:type_name -> cadastre.fsm.v1.BillingDetails
-	76,  // 223: cadastre.fsm.v1.RegistrarUpdate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	74,  // 224: cadastre.fsm.v1.RegistrarUpdate.add_own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
-	74,  // 225: cadastre.fsm.v1.RegistrarUpdate.issued_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
-	122, // 226: cadastre.fsm.v1.TLDPut.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	81,  // 227: cadastre.fsm.v1.PersonSet.invitation:type_name -> cadastre.fsm.v1.Invitation
-	215, // 228: cadastre.fsm.v1.CaseAct.redirect:type_name -> cadastre.fsm.v1.NameServerSet
-	198, // 229: cadastre.fsm.v1.CaseAct.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	90,  // 230: cadastre.fsm.v1.ContactVerify.check:type_name -> cadastre.fsm.v1.CheckReport
-	1,   // 231: cadastre.fsm.v1.MailStep.step:type_name -> cadastre.fsm.v1.MailStep.Step
-	93,  // 232: cadastre.fsm.v1.MailStep.notices:type_name -> cadastre.fsm.v1.NoticeRef
-	183, // 233: cadastre.fsm.v1.PortalHolder.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	184, // 234: cadastre.fsm.v1.PortalHolder.voice:type_name -> cadastre.fsm.v1.Phone
-	172, // 235: cadastre.fsm.v1.PortalHolder.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	101, // 236: cadastre.fsm.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
-	101, // 237: cadastre.fsm.v1.PortalConfirm.holder:type_name -> cadastre.fsm.v1.PortalHolder
-	2,   // 238: cadastre.fsm.v1.PortalDecide.decision:type_name -> cadastre.fsm.v1.PortalDecide.Decision
-	121, // 239: cadastre.fsm.v1.TLDRemove.with_all_names_in_deposit:type_name -> cadastre.fsm.v1.VerifiedDeposit
-	182, // 240: cadastre.fsm.v1.TLDPolicy.apex_servers:type_name -> cadastre.fsm.v1.ApexServer
-	169, // 241: cadastre.fsm.v1.TLDPolicy.premium_names:type_name -> cadastre.fsm.v1.PremiumName
-	137, // 242: cadastre.fsm.v1.TLDPolicy.price_changes:type_name -> cadastre.fsm.v1.PriceChange
-	138, // 243: cadastre.fsm.v1.TLDPolicy.direct_price_changes:type_name -> cadastre.fsm.v1.DirectPriceChange
-	136, // 244: cadastre.fsm.v1.TLDPolicy.promotions:type_name -> cadastre.fsm.v1.Promotion
-	135, // 245: cadastre.fsm.v1.TLDPolicy.drop_fees:type_name -> cadastre.fsm.v1.DropFee
-	231, // 246: cadastre.fsm.v1.TLDPolicy.ttl_bounds:type_name -> cadastre.fsm.v1.TTLBounds
-	263, // 247: cadastre.fsm.v1.TLDPolicy.launch_phases:type_name -> cadastre.fsm.v1.LaunchPhase
-	148, // 248: cadastre.fsm.v1.TLDPolicy.signing:type_name -> cadastre.fsm.v1.SigningPolicy
-	143, // 249: cadastre.fsm.v1.TLDPolicy.rdds:type_name -> cadastre.fsm.v1.RDDSPolicy
-	139, // 250: cadastre.fsm.v1.TLDPolicy.automation:type_name -> cadastre.fsm.v1.Automation
-	134, // 251: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
-	123, // 252: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
-	180, // 253: cadastre.fsm.v1.TLDPolicy.records:type_name -> cadastre.fsm.v1.OwnRecord
-	181, // 254: cadastre.fsm.v1.TLDPolicy.parking:type_name -> cadastre.fsm.v1.ParkingPolicy
-	128, // 255: cadastre.fsm.v1.WebhookSet.types:type_name -> cadastre.fsm.v1.EventTypes
-	127, // 256: cadastre.fsm.v1.WebhookSet.after:type_name -> cadastre.fsm.v1.EventPlace
-	292, // 257: cadastre.fsm.v1.WebhookProgress.reports:type_name -> cadastre.fsm.v1.WebhookProgress.Report
-	3,   // 258: cadastre.fsm.v1.EscrowStep.kind:type_name -> cadastre.fsm.v1.EscrowStep.Kind
-	293, // 259: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
-	140, // 260: cadastre.fsm.v1.DelegationWarning.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	140, // 261: cadastre.fsm.v1.DelegationReport.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	145, // 262: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
-	155, // 263: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
-	155, // 264: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
-	155, // 265: cadastre.fsm.v1.ZoneKeysAdopt.keys:type_name -> cadastre.fsm.v1.ImportedKey
-	153, // 266: cadastre.fsm.v1.NumbersRaise.periods:type_name -> cadastre.fsm.v1.PeriodsHold
-	157, // 267: cadastre.fsm.v1.ZoneKeyStep.moves:type_name -> cadastre.fsm.v1.ZoneKeyMove
-	162, // 268: cadastre.fsm.v1.ZoneWalked.answered:type_name -> cadastre.fsm.v1.ServerAddress
-	169, // 269: cadastre.fsm.v1.PremiumLoad.names:type_name -> cadastre.fsm.v1.PremiumName
-	198, // 270: cadastre.fsm.v1.DSFollow.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	199, // 271: cadastre.fsm.v1.DSFollow.keys:type_name -> cadastre.fsm.v1.PublicKey
-	200, // 272: cadastre.fsm.v1.ServersFollow.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	183, // 273: cadastre.fsm.v1.ContactCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	184, // 274: cadastre.fsm.v1.ContactCreate.voice:type_name -> cadastre.fsm.v1.Phone
-	184, // 275: cadastre.fsm.v1.ContactCreate.fax:type_name -> cadastre.fsm.v1.Phone
-	186, // 276: cadastre.fsm.v1.ContactCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	185, // 277: cadastre.fsm.v1.ContactCreate.disclose:type_name -> cadastre.fsm.v1.Disclose
-	232, // 278: cadastre.fsm.v1.ContactCreate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
-	246, // 279: cadastre.fsm.v1.ContactCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	172, // 280: cadastre.fsm.v1.ContactCreate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	90,  // 281: cadastre.fsm.v1.ContactCreate.checks:type_name -> cadastre.fsm.v1.CheckReport
-	190, // 282: cadastre.fsm.v1.ContactUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
-	184, // 283: cadastre.fsm.v1.ContactUpdate.voice:type_name -> cadastre.fsm.v1.Phone
-	184, // 284: cadastre.fsm.v1.ContactUpdate.fax:type_name -> cadastre.fsm.v1.Phone
-	186, // 285: cadastre.fsm.v1.ContactUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	185, // 286: cadastre.fsm.v1.ContactUpdate.disclose:type_name -> cadastre.fsm.v1.Disclose
-	232, // 287: cadastre.fsm.v1.ContactUpdate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
-	246, // 288: cadastre.fsm.v1.ContactUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	246, // 289: cadastre.fsm.v1.ContactUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	246, // 290: cadastre.fsm.v1.ContactUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	172, // 291: cadastre.fsm.v1.ContactUpdate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	90,  // 292: cadastre.fsm.v1.ContactUpdate.checks:type_name -> cadastre.fsm.v1.CheckReport
-	191, // 293: cadastre.fsm.v1.PostalInfoChange.address:type_name -> cadastre.fsm.v1.Address
-	230, // 294: cadastre.fsm.v1.HostCreate.ttls:type_name -> cadastre.fsm.v1.TTL
-	246, // 295: cadastre.fsm.v1.HostCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	230, // 296: cadastre.fsm.v1.HostUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
-	246, // 297: cadastre.fsm.v1.HostUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	246, // 298: cadastre.fsm.v1.HostUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	246, // 299: cadastre.fsm.v1.HostUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	199, // 300: cadastre.fsm.v1.DelegationSigner.key:type_name -> cadastre.fsm.v1.PublicKey
-	197, // 301: cadastre.fsm.v1.DomainCreate.contacts:type_name -> cadastre.fsm.v1.DomainContact
-	186, // 302: cadastre.fsm.v1.DomainCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	198, // 303: cadastre.fsm.v1.DomainCreate.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	199, // 304: cadastre.fsm.v1.DomainCreate.keys:type_name -> cadastre.fsm.v1.PublicKey
-	205, // 305: cadastre.fsm.v1.DomainCreate.fee:type_name -> cadastre.fsm.v1.Fee
-	230, // 306: cadastre.fsm.v1.DomainCreate.ttls:type_name -> cadastre.fsm.v1.TTL
-	246, // 307: cadastre.fsm.v1.DomainCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	200, // 308: cadastre.fsm.v1.DomainCreate.host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
-	262, // 309: cadastre.fsm.v1.DomainCreate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	264, // 310: cadastre.fsm.v1.DomainCreate.claims_notices:type_name -> cadastre.fsm.v1.ClaimsNotice
-	266, // 311: cadastre.fsm.v1.DomainCreate.signed_mark:type_name -> cadastre.fsm.v1.SignedMark
-	197, // 312: cadastre.fsm.v1.DomainUpdate.add_contacts:type_name -> cadastre.fsm.v1.DomainContact
-	197, // 313: cadastre.fsm.v1.DomainUpdate.remove_contacts:type_name -> cadastre.fsm.v1.DomainContact
-	186, // 314: cadastre.fsm.v1.DomainUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	198, // 315: cadastre.fsm.v1.DomainUpdate.remove_ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	199, // 316: cadastre.fsm.v1.DomainUpdate.remove_keys:type_name -> cadastre.fsm.v1.PublicKey
-	198, // 317: cadastre.fsm.v1.DomainUpdate.add_ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	199, // 318: cadastre.fsm.v1.DomainUpdate.add_keys:type_name -> cadastre.fsm.v1.PublicKey
-	230, // 319: cadastre.fsm.v1.DomainUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
-	246, // 320: cadastre.fsm.v1.DomainUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	246, // 321: cadastre.fsm.v1.DomainUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	246, // 322: cadastre.fsm.v1.DomainUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	200, // 323: cadastre.fsm.v1.DomainUpdate.add_host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
-	205, // 324: cadastre.fsm.v1.DomainRenew.fee:type_name -> cadastre.fsm.v1.Fee
-	205, // 325: cadastre.fsm.v1.DomainRestoreRequest.fee:type_name -> cadastre.fsm.v1.Fee
-	208, // 326: cadastre.fsm.v1.DomainServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	208, // 327: cadastre.fsm.v1.DomainServerTransfer.case:type_name -> cadastre.fsm.v1.Case
-	208, // 328: cadastre.fsm.v1.DomainServerDelete.case:type_name -> cadastre.fsm.v1.Case
-	208, // 329: cadastre.fsm.v1.DomainServerRestore.case:type_name -> cadastre.fsm.v1.Case
-	208, // 330: cadastre.fsm.v1.DomainServerRenew.case:type_name -> cadastre.fsm.v1.Case
-	215, // 331: cadastre.fsm.v1.DomainServerSet.name_servers:type_name -> cadastre.fsm.v1.NameServerSet
-	216, // 332: cadastre.fsm.v1.DomainServerSet.ds:type_name -> cadastre.fsm.v1.DelegationSignerSet
-	208, // 333: cadastre.fsm.v1.DomainServerSet.case:type_name -> cadastre.fsm.v1.Case
-	198, // 334: cadastre.fsm.v1.DelegationSignerSet.records:type_name -> cadastre.fsm.v1.DelegationSigner
-	208, // 335: cadastre.fsm.v1.RegistrarMove.case:type_name -> cadastre.fsm.v1.Case
-	209, // 336: cadastre.fsm.v1.PlanAction.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
-	214, // 337: cadastre.fsm.v1.PlanAction.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
-	84,  // 338: cadastre.fsm.v1.PlanAction.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
-	210, // 339: cadastre.fsm.v1.PlanAction.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
-	212, // 340: cadastre.fsm.v1.PlanAction.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
-	211, // 341: cadastre.fsm.v1.PlanAction.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
-	219, // 342: cadastre.fsm.v1.PlanAction.undo:type_name -> cadastre.fsm.v1.Undo
-	217, // 343: cadastre.fsm.v1.PlanAction.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
-	221, // 344: cadastre.fsm.v1.PlanItem.seen:type_name -> cadastre.fsm.v1.LogPlace
-	222, // 345: cadastre.fsm.v1.PlanItem.parts:type_name -> cadastre.fsm.v1.UndoPart
-	223, // 346: cadastre.fsm.v1.PlanItem.remarks:type_name -> cadastre.fsm.v1.PlanRemark
-	221, // 347: cadastre.fsm.v1.UndoPart.first:type_name -> cadastre.fsm.v1.LogPlace
-	221, // 348: cadastre.fsm.v1.UndoPart.last:type_name -> cadastre.fsm.v1.LogPlace
-	218, // 349: cadastre.fsm.v1.PlanAdd.action:type_name -> cadastre.fsm.v1.PlanAction
-	220, // 350: cadastre.fsm.v1.PlanAdd.items:type_name -> cadastre.fsm.v1.PlanItem
-	218, // 351: cadastre.fsm.v1.PlanStart.action:type_name -> cadastre.fsm.v1.PlanAction
-	208, // 352: cadastre.fsm.v1.PlanStart.case:type_name -> cadastre.fsm.v1.Case
-	208, // 353: cadastre.fsm.v1.HostServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	208, // 354: cadastre.fsm.v1.ContactServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	233, // 355: cadastre.fsm.v1.DomainTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	205, // 356: cadastre.fsm.v1.DomainTransferRequest.fee:type_name -> cadastre.fsm.v1.Fee
-	233, // 357: cadastre.fsm.v1.ContactTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	245, // 358: cadastre.fsm.v1.ZonePublish.changes:type_name -> cadastre.fsm.v1.OwnerChange
-	247, // 359: cadastre.fsm.v1.OrgCreate.roles:type_name -> cadastre.fsm.v1.OrgRole
-	183, // 360: cadastre.fsm.v1.OrgCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	184, // 361: cadastre.fsm.v1.OrgCreate.voice:type_name -> cadastre.fsm.v1.Phone
-	184, // 362: cadastre.fsm.v1.OrgCreate.fax:type_name -> cadastre.fsm.v1.Phone
-	248, // 363: cadastre.fsm.v1.OrgCreate.contacts:type_name -> cadastre.fsm.v1.OrgContact
-	248, // 364: cadastre.fsm.v1.OrgUpdate.add_contacts:type_name -> cadastre.fsm.v1.OrgContact
-	248, // 365: cadastre.fsm.v1.OrgUpdate.remove_contacts:type_name -> cadastre.fsm.v1.OrgContact
-	247, // 366: cadastre.fsm.v1.OrgUpdate.add_roles:type_name -> cadastre.fsm.v1.OrgRole
-	247, // 367: cadastre.fsm.v1.OrgUpdate.remove_roles:type_name -> cadastre.fsm.v1.OrgRole
-	190, // 368: cadastre.fsm.v1.OrgUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
-	184, // 369: cadastre.fsm.v1.OrgUpdate.voice:type_name -> cadastre.fsm.v1.Phone
-	184, // 370: cadastre.fsm.v1.OrgUpdate.fax:type_name -> cadastre.fsm.v1.Phone
-	208, // 371: cadastre.fsm.v1.OrgServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	233, // 372: cadastre.fsm.v1.KeyrelayCreate.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	254, // 373: cadastre.fsm.v1.KeyrelayCreate.keys:type_name -> cadastre.fsm.v1.RelayedKey
-	199, // 374: cadastre.fsm.v1.RelayedKey.key:type_name -> cadastre.fsm.v1.PublicKey
-	256, // 375: cadastre.fsm.v1.MaintenanceItem.types:type_name -> cadastre.fsm.v1.MaintenanceText
-	257, // 376: cadastre.fsm.v1.MaintenanceItem.systems:type_name -> cadastre.fsm.v1.MaintenanceSystem
-	256, // 377: cadastre.fsm.v1.MaintenanceItem.descriptions:type_name -> cadastre.fsm.v1.MaintenanceText
-	258, // 378: cadastre.fsm.v1.MaintenanceItem.intervention:type_name -> cadastre.fsm.v1.MaintenanceIntervention
-	255, // 379: cadastre.fsm.v1.MaintenanceCreate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	255, // 380: cadastre.fsm.v1.MaintenanceUpdate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	262, // 381: cadastre.fsm.v1.LaunchPhase.phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	4,   // 382: cadastre.fsm.v1.TmchLoad.step:type_name -> cadastre.fsm.v1.TmchLoad.Step
-	268, // 383: cadastre.fsm.v1.TmchLoad.put:type_name -> cadastre.fsm.v1.TmchEntry
-	125, // 384: cadastre.fsm.v1.TmchLoad.lease:type_name -> cadastre.fsm.v1.OutboxLease
-	5,   // 385: cadastre.fsm.v1.LordnStep.step:type_name -> cadastre.fsm.v1.LordnStep.Step
-	294, // 386: cadastre.fsm.v1.LordnStep.results:type_name -> cadastre.fsm.v1.LordnStep.Result
-	125, // 387: cadastre.fsm.v1.LordnStep.lease:type_name -> cadastre.fsm.v1.OutboxLease
-	201, // 388: cadastre.fsm.v1.LaunchApplicationCreate.domain:type_name -> cadastre.fsm.v1.DomainCreate
-	265, // 389: cadastre.fsm.v1.LaunchApplicationCreate.codes:type_name -> cadastre.fsm.v1.LaunchCode
-	262, // 390: cadastre.fsm.v1.LaunchApplicationUpdate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	202, // 391: cadastre.fsm.v1.LaunchApplicationUpdate.change:type_name -> cadastre.fsm.v1.DomainUpdate
-	262, // 392: cadastre.fsm.v1.LaunchApplicationDelete.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	284, // 393: cadastre.fsm.v1.ObjectImport.objects:type_name -> cadastre.fsm.v1.ImportedObject
-	280, // 394: cadastre.fsm.v1.ObjectImport.source:type_name -> cadastre.fsm.v1.FollowedSource
-	242, // 395: cadastre.fsm.v1.ImportedObject.transfer:type_name -> cadastre.fsm.v1.Transfer
-	201, // 396: cadastre.fsm.v1.ImportedObject.domain:type_name -> cadastre.fsm.v1.DomainCreate
-	193, // 397: cadastre.fsm.v1.ImportedObject.host:type_name -> cadastre.fsm.v1.HostCreate
-	188, // 398: cadastre.fsm.v1.ImportedObject.contact:type_name -> cadastre.fsm.v1.ContactCreate
-	73,  // 399: cadastre.fsm.v1.ImportedObject.registrar:type_name -> cadastre.fsm.v1.RegistrarCreate
-	288, // 400: cadastre.fsm.v1.ImportedObject.periods:type_name -> cadastre.fsm.v1.ImportedPeriod
-	289, // 401: cadastre.fsm.v1.ImportedObject.agreed_prices:type_name -> cadastre.fsm.v1.ImportedPrices
-	286, // 402: cadastre.fsm.v1.ImportedObject.checks:type_name -> cadastre.fsm.v1.ImportedCheck
-	287, // 403: cadastre.fsm.v1.ImportedObject.deadline:type_name -> cadastre.fsm.v1.ImportedDeadline
-	285, // 404: cadastre.fsm.v1.ImportedObject.dry_run:type_name -> cadastre.fsm.v1.ImportDryRun
-	291, // 405: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
-	198, // 406: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	127, // 407: cadastre.fsm.v1.WebhookProgress.Report.revision:type_name -> cadastre.fsm.v1.EventPlace
-	127, // 408: cadastre.fsm.v1.WebhookProgress.Report.after:type_name -> cadastre.fsm.v1.EventPlace
-	132, // 409: cadastre.fsm.v1.WebhookProgress.Report.attempts:type_name -> cadastre.fsm.v1.WebhookAttempt
-	410, // [410:410] is the sub-list for method output_type
-	410, // [410:410] is the sub-list for method input_type
-	410, // [410:410] is the sub-list for extension type_name
-	410, // [410:410] is the sub-list for extension extendee
-	0,   // [0:410] is the sub-list for field type_name
+	39,  // 157: cadastre.fsm.v1.Command.billing_cancel:type_name -> cadastre.fsm.v1.BillingCancel
+	40,  // 158: cadastre.fsm.v1.Command.portal_cancel:type_name -> cadastre.fsm.v1.PortalCancel
+	37,  // 159: cadastre.fsm.v1.Command.customer_join:type_name -> cadastre.fsm.v1.CustomerJoin
+	116, // 160: cadastre.fsm.v1.Command.case_release:type_name -> cadastre.fsm.v1.CaseRelease
+	214, // 161: cadastre.fsm.v1.Command.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
+	215, // 162: cadastre.fsm.v1.Command.domain_server_renew:type_name -> cadastre.fsm.v1.DomainServerRenew
+	93,  // 163: cadastre.fsm.v1.Command.contact_verification_request:type_name -> cadastre.fsm.v1.ContactVerificationRequest
+	109, // 164: cadastre.fsm.v1.Command.data_request_add:type_name -> cadastre.fsm.v1.DataRequestAdd
+	110, // 165: cadastre.fsm.v1.Command.data_request_answer:type_name -> cadastre.fsm.v1.DataRequestAnswer
+	111, // 166: cadastre.fsm.v1.Command.abuse_report_add:type_name -> cadastre.fsm.v1.AbuseReportAdd
+	112, // 167: cadastre.fsm.v1.Command.abuse_report_decide:type_name -> cadastre.fsm.v1.AbuseReportDecide
+	114, // 168: cadastre.fsm.v1.Command.abuse_report_erase:type_name -> cadastre.fsm.v1.AbuseReportErase
+	113, // 169: cadastre.fsm.v1.Command.abuse_reports_dismiss:type_name -> cadastre.fsm.v1.AbuseReportsDismiss
+	179, // 170: cadastre.fsm.v1.Command.ds_follow:type_name -> cadastre.fsm.v1.DSFollow
+	180, // 171: cadastre.fsm.v1.Command.ds_rollback:type_name -> cadastre.fsm.v1.DSRollback
+	181, // 172: cadastre.fsm.v1.Command.servers_follow:type_name -> cadastre.fsm.v1.ServersFollow
+	10,  // 173: cadastre.fsm.v1.Command.secret_end:type_name -> cadastre.fsm.v1.SecretEnd
+	11,  // 174: cadastre.fsm.v1.Command.answer_keep:type_name -> cadastre.fsm.v1.AnswerKeep
+	94,  // 175: cadastre.fsm.v1.Command.mail_step:type_name -> cadastre.fsm.v1.MailStep
+	96,  // 176: cadastre.fsm.v1.Command.mail_set:type_name -> cadastre.fsm.v1.MailSet
+	97,  // 177: cadastre.fsm.v1.Command.mail_decide:type_name -> cadastre.fsm.v1.MailDecide
+	98,  // 178: cadastre.fsm.v1.Command.mail_confirm:type_name -> cadastre.fsm.v1.MailConfirm
+	99,  // 179: cadastre.fsm.v1.Command.portal_link:type_name -> cadastre.fsm.v1.PortalLink
+	100, // 180: cadastre.fsm.v1.Command.portal_login:type_name -> cadastre.fsm.v1.PortalLogin
+	101, // 181: cadastre.fsm.v1.Command.portal_logout:type_name -> cadastre.fsm.v1.PortalLogout
+	102, // 182: cadastre.fsm.v1.Command.portal_verify:type_name -> cadastre.fsm.v1.PortalVerify
+	104, // 183: cadastre.fsm.v1.Command.portal_request:type_name -> cadastre.fsm.v1.PortalRequest
+	105, // 184: cadastre.fsm.v1.Command.portal_confirm:type_name -> cadastre.fsm.v1.PortalConfirm
+	106, // 185: cadastre.fsm.v1.Command.portal_withdraw:type_name -> cadastre.fsm.v1.PortalWithdraw
+	107, // 186: cadastre.fsm.v1.Command.portal_decide:type_name -> cadastre.fsm.v1.PortalDecide
+	108, // 187: cadastre.fsm.v1.Command.applications_dismiss:type_name -> cadastre.fsm.v1.ApplicationsDismiss
+	12,  // 188: cadastre.fsm.v1.Result.errors:type_name -> cadastre.fsm.v1.FieldError
+	286, // 189: cadastre.fsm.v1.Result.forecasts:type_name -> cadastre.fsm.v1.ImportedObject
+	244, // 190: cadastre.fsm.v1.Result.transfer:type_name -> cadastre.fsm.v1.Transfer
+	14,  // 191: cadastre.fsm.v1.Result.account:type_name -> cadastre.fsm.v1.Account
+	18,  // 192: cadastre.fsm.v1.BillingTaxChange.tax:type_name -> cadastre.fsm.v1.BillingTax
+	18,  // 193: cadastre.fsm.v1.RecoveredSum.tax:type_name -> cadastre.fsm.v1.BillingTax
+	17,  // 194: cadastre.fsm.v1.BillingDetails.party:type_name -> cadastre.fsm.v1.BillingParty
+	18,  // 195: cadastre.fsm.v1.BillingDetails.tax:type_name -> cadastre.fsm.v1.BillingTax
+	19,  // 196: cadastre.fsm.v1.BillingDetails.tax_changes:type_name -> cadastre.fsm.v1.BillingTaxChange
+	17,  // 197: cadastre.fsm.v1.BillingSettings.seller:type_name -> cadastre.fsm.v1.BillingParty
+	23,  // 198: cadastre.fsm.v1.BillingSettings.bank_accounts:type_name -> cadastre.fsm.v1.BillingBankAccount
+	18,  // 199: cadastre.fsm.v1.BillingSettings.tax:type_name -> cadastre.fsm.v1.BillingTax
+	27,  // 200: cadastre.fsm.v1.BillingSettings.offsets:type_name -> cadastre.fsm.v1.BillingOffset
+	24,  // 201: cadastre.fsm.v1.BillingSettings.texts:type_name -> cadastre.fsm.v1.BillingText
+	19,  // 202: cadastre.fsm.v1.BillingSettings.tax_changes:type_name -> cadastre.fsm.v1.BillingTaxChange
+	20,  // 203: cadastre.fsm.v1.BillingSettings.exchange_rates:type_name -> cadastre.fsm.v1.BillingExchangeRate
+	31,  // 204: cadastre.fsm.v1.BillingImport.payments:type_name -> cadastre.fsm.v1.BankPayment
+	30,  // 205: cadastre.fsm.v1.BillingImport.days:type_name -> cadastre.fsm.v1.BankDay
+	29,  // 206: cadastre.fsm.v1.BillingImport.layout:type_name -> cadastre.fsm.v1.BankLayout
+	33,  // 207: cadastre.fsm.v1.BillingDecide.shares:type_name -> cadastre.fsm.v1.PaymentShare
+	36,  // 208: cadastre.fsm.v1.PortalRenew.request:type_name -> cadastre.fsm.v1.BillingRequest
+	42,  // 209: cadastre.fsm.v1.BillingResume.invoices:type_name -> cadastre.fsm.v1.RecoveredInvoice
+	18,  // 210: cadastre.fsm.v1.RecoveredInvoice.tax:type_name -> cadastre.fsm.v1.BillingTax
+	21,  // 211: cadastre.fsm.v1.RecoveredInvoice.sums:type_name -> cadastre.fsm.v1.RecoveredSum
+	44,  // 212: cadastre.fsm.v1.ContactErase.contacts:type_name -> cadastre.fsm.v1.ConfirmedContact
+	47,  // 213: cadastre.fsm.v1.ErasureRepeat.erasure:type_name -> cadastre.fsm.v1.Erasure
+	48,  // 214: cadastre.fsm.v1.Erasure.fields:type_name -> cadastre.fsm.v1.ErasedField
+	59,  // 215: cadastre.fsm.v1.ClusterInit.first_node:type_name -> cadastre.fsm.v1.Node
+	59,  // 216: cadastre.fsm.v1.NodeJoin.node:type_name -> cadastre.fsm.v1.Node
+	70,  // 217: cadastre.fsm.v1.Tick.activity:type_name -> cadastre.fsm.v1.ActivityBatch
+	72,  // 218: cadastre.fsm.v1.ActivityBatch.counts:type_name -> cadastre.fsm.v1.ActivityCount
+	71,  // 219: cadastre.fsm.v1.ActivityBatch.uptimes:type_name -> cadastre.fsm.v1.Uptime
+	127, // 220: cadastre.fsm.v1.ReportSent.lease:type_name -> cadastre.fsm.v1.OutboxLease
+	78,  // 221: cadastre.fsm.v1.RegistrarCreate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	76,  // 222: cadastre.fsm.v1.RegistrarCreate.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	76,  // 223: cadastre.fsm.v1.RegistrarCreate.issued_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	22,  // 224: cadastre.fsm.v1.RegistrarUpdate.billing:type_name -> cadastre.fsm.v1.BillingDetails
+	78,  // 225: cadastre.fsm.v1.RegistrarUpdate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	76,  // 226: cadastre.fsm.v1.RegistrarUpdate.add_own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	76,  // 227: cadastre.fsm.v1.RegistrarUpdate.issued_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	124, // 228: cadastre.fsm.v1.TLDPut.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	83,  // 229: cadastre.fsm.v1.PersonSet.invitation:type_name -> cadastre.fsm.v1.Invitation
+	217, // 230: cadastre.fsm.v1.CaseAct.redirect:type_name -> cadastre.fsm.v1.NameServerSet
+	200, // 231: cadastre.fsm.v1.CaseAct.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	92,  // 232: cadastre.fsm.v1.ContactVerify.check:type_name -> cadastre.fsm.v1.CheckReport
+	1,   // 233: cadastre.fsm.v1.MailStep.step:type_name -> cadastre.fsm.v1.MailStep.Step
+	95,  // 234: cadastre.fsm.v1.MailStep.notices:type_name -> cadastre.fsm.v1.NoticeRef
+	185, // 235: cadastre.fsm.v1.PortalHolder.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	186, // 236: cadastre.fsm.v1.PortalHolder.voice:type_name -> cadastre.fsm.v1.Phone
+	174, // 237: cadastre.fsm.v1.PortalHolder.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	103, // 238: cadastre.fsm.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
+	103, // 239: cadastre.fsm.v1.PortalConfirm.holder:type_name -> cadastre.fsm.v1.PortalHolder
+	2,   // 240: cadastre.fsm.v1.PortalDecide.decision:type_name -> cadastre.fsm.v1.PortalDecide.Decision
+	123, // 241: cadastre.fsm.v1.TLDRemove.with_all_names_in_deposit:type_name -> cadastre.fsm.v1.VerifiedDeposit
+	184, // 242: cadastre.fsm.v1.TLDPolicy.apex_servers:type_name -> cadastre.fsm.v1.ApexServer
+	171, // 243: cadastre.fsm.v1.TLDPolicy.premium_names:type_name -> cadastre.fsm.v1.PremiumName
+	139, // 244: cadastre.fsm.v1.TLDPolicy.price_changes:type_name -> cadastre.fsm.v1.PriceChange
+	140, // 245: cadastre.fsm.v1.TLDPolicy.direct_price_changes:type_name -> cadastre.fsm.v1.DirectPriceChange
+	138, // 246: cadastre.fsm.v1.TLDPolicy.promotions:type_name -> cadastre.fsm.v1.Promotion
+	137, // 247: cadastre.fsm.v1.TLDPolicy.drop_fees:type_name -> cadastre.fsm.v1.DropFee
+	233, // 248: cadastre.fsm.v1.TLDPolicy.ttl_bounds:type_name -> cadastre.fsm.v1.TTLBounds
+	265, // 249: cadastre.fsm.v1.TLDPolicy.launch_phases:type_name -> cadastre.fsm.v1.LaunchPhase
+	150, // 250: cadastre.fsm.v1.TLDPolicy.signing:type_name -> cadastre.fsm.v1.SigningPolicy
+	145, // 251: cadastre.fsm.v1.TLDPolicy.rdds:type_name -> cadastre.fsm.v1.RDDSPolicy
+	141, // 252: cadastre.fsm.v1.TLDPolicy.automation:type_name -> cadastre.fsm.v1.Automation
+	136, // 253: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
+	125, // 254: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
+	182, // 255: cadastre.fsm.v1.TLDPolicy.records:type_name -> cadastre.fsm.v1.OwnRecord
+	183, // 256: cadastre.fsm.v1.TLDPolicy.parking:type_name -> cadastre.fsm.v1.ParkingPolicy
+	130, // 257: cadastre.fsm.v1.WebhookSet.types:type_name -> cadastre.fsm.v1.EventTypes
+	129, // 258: cadastre.fsm.v1.WebhookSet.after:type_name -> cadastre.fsm.v1.EventPlace
+	294, // 259: cadastre.fsm.v1.WebhookProgress.reports:type_name -> cadastre.fsm.v1.WebhookProgress.Report
+	3,   // 260: cadastre.fsm.v1.EscrowStep.kind:type_name -> cadastre.fsm.v1.EscrowStep.Kind
+	295, // 261: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
+	142, // 262: cadastre.fsm.v1.DelegationWarning.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	142, // 263: cadastre.fsm.v1.DelegationReport.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	147, // 264: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
+	157, // 265: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
+	157, // 266: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
+	157, // 267: cadastre.fsm.v1.ZoneKeysAdopt.keys:type_name -> cadastre.fsm.v1.ImportedKey
+	155, // 268: cadastre.fsm.v1.NumbersRaise.periods:type_name -> cadastre.fsm.v1.PeriodsHold
+	159, // 269: cadastre.fsm.v1.ZoneKeyStep.moves:type_name -> cadastre.fsm.v1.ZoneKeyMove
+	164, // 270: cadastre.fsm.v1.ZoneWalked.answered:type_name -> cadastre.fsm.v1.ServerAddress
+	171, // 271: cadastre.fsm.v1.PremiumLoad.names:type_name -> cadastre.fsm.v1.PremiumName
+	200, // 272: cadastre.fsm.v1.DSFollow.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	201, // 273: cadastre.fsm.v1.DSFollow.keys:type_name -> cadastre.fsm.v1.PublicKey
+	202, // 274: cadastre.fsm.v1.ServersFollow.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	185, // 275: cadastre.fsm.v1.ContactCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	186, // 276: cadastre.fsm.v1.ContactCreate.voice:type_name -> cadastre.fsm.v1.Phone
+	186, // 277: cadastre.fsm.v1.ContactCreate.fax:type_name -> cadastre.fsm.v1.Phone
+	188, // 278: cadastre.fsm.v1.ContactCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	187, // 279: cadastre.fsm.v1.ContactCreate.disclose:type_name -> cadastre.fsm.v1.Disclose
+	234, // 280: cadastre.fsm.v1.ContactCreate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
+	248, // 281: cadastre.fsm.v1.ContactCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	174, // 282: cadastre.fsm.v1.ContactCreate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	92,  // 283: cadastre.fsm.v1.ContactCreate.checks:type_name -> cadastre.fsm.v1.CheckReport
+	192, // 284: cadastre.fsm.v1.ContactUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
+	186, // 285: cadastre.fsm.v1.ContactUpdate.voice:type_name -> cadastre.fsm.v1.Phone
+	186, // 286: cadastre.fsm.v1.ContactUpdate.fax:type_name -> cadastre.fsm.v1.Phone
+	188, // 287: cadastre.fsm.v1.ContactUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	187, // 288: cadastre.fsm.v1.ContactUpdate.disclose:type_name -> cadastre.fsm.v1.Disclose
+	234, // 289: cadastre.fsm.v1.ContactUpdate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
+	248, // 290: cadastre.fsm.v1.ContactUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	248, // 291: cadastre.fsm.v1.ContactUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	248, // 292: cadastre.fsm.v1.ContactUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	174, // 293: cadastre.fsm.v1.ContactUpdate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	92,  // 294: cadastre.fsm.v1.ContactUpdate.checks:type_name -> cadastre.fsm.v1.CheckReport
+	193, // 295: cadastre.fsm.v1.PostalInfoChange.address:type_name -> cadastre.fsm.v1.Address
+	232, // 296: cadastre.fsm.v1.HostCreate.ttls:type_name -> cadastre.fsm.v1.TTL
+	248, // 297: cadastre.fsm.v1.HostCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	232, // 298: cadastre.fsm.v1.HostUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
+	248, // 299: cadastre.fsm.v1.HostUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	248, // 300: cadastre.fsm.v1.HostUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	248, // 301: cadastre.fsm.v1.HostUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	201, // 302: cadastre.fsm.v1.DelegationSigner.key:type_name -> cadastre.fsm.v1.PublicKey
+	199, // 303: cadastre.fsm.v1.DomainCreate.contacts:type_name -> cadastre.fsm.v1.DomainContact
+	188, // 304: cadastre.fsm.v1.DomainCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	200, // 305: cadastre.fsm.v1.DomainCreate.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	201, // 306: cadastre.fsm.v1.DomainCreate.keys:type_name -> cadastre.fsm.v1.PublicKey
+	207, // 307: cadastre.fsm.v1.DomainCreate.fee:type_name -> cadastre.fsm.v1.Fee
+	232, // 308: cadastre.fsm.v1.DomainCreate.ttls:type_name -> cadastre.fsm.v1.TTL
+	248, // 309: cadastre.fsm.v1.DomainCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	202, // 310: cadastre.fsm.v1.DomainCreate.host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
+	264, // 311: cadastre.fsm.v1.DomainCreate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	266, // 312: cadastre.fsm.v1.DomainCreate.claims_notices:type_name -> cadastre.fsm.v1.ClaimsNotice
+	268, // 313: cadastre.fsm.v1.DomainCreate.signed_mark:type_name -> cadastre.fsm.v1.SignedMark
+	199, // 314: cadastre.fsm.v1.DomainUpdate.add_contacts:type_name -> cadastre.fsm.v1.DomainContact
+	199, // 315: cadastre.fsm.v1.DomainUpdate.remove_contacts:type_name -> cadastre.fsm.v1.DomainContact
+	188, // 316: cadastre.fsm.v1.DomainUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	200, // 317: cadastre.fsm.v1.DomainUpdate.remove_ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	201, // 318: cadastre.fsm.v1.DomainUpdate.remove_keys:type_name -> cadastre.fsm.v1.PublicKey
+	200, // 319: cadastre.fsm.v1.DomainUpdate.add_ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	201, // 320: cadastre.fsm.v1.DomainUpdate.add_keys:type_name -> cadastre.fsm.v1.PublicKey
+	232, // 321: cadastre.fsm.v1.DomainUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
+	248, // 322: cadastre.fsm.v1.DomainUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	248, // 323: cadastre.fsm.v1.DomainUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	248, // 324: cadastre.fsm.v1.DomainUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	202, // 325: cadastre.fsm.v1.DomainUpdate.add_host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
+	207, // 326: cadastre.fsm.v1.DomainRenew.fee:type_name -> cadastre.fsm.v1.Fee
+	207, // 327: cadastre.fsm.v1.DomainRestoreRequest.fee:type_name -> cadastre.fsm.v1.Fee
+	210, // 328: cadastre.fsm.v1.DomainServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	210, // 329: cadastre.fsm.v1.DomainServerTransfer.case:type_name -> cadastre.fsm.v1.Case
+	210, // 330: cadastre.fsm.v1.DomainServerDelete.case:type_name -> cadastre.fsm.v1.Case
+	210, // 331: cadastre.fsm.v1.DomainServerRestore.case:type_name -> cadastre.fsm.v1.Case
+	210, // 332: cadastre.fsm.v1.DomainServerRenew.case:type_name -> cadastre.fsm.v1.Case
+	217, // 333: cadastre.fsm.v1.DomainServerSet.name_servers:type_name -> cadastre.fsm.v1.NameServerSet
+	218, // 334: cadastre.fsm.v1.DomainServerSet.ds:type_name -> cadastre.fsm.v1.DelegationSignerSet
+	210, // 335: cadastre.fsm.v1.DomainServerSet.case:type_name -> cadastre.fsm.v1.Case
+	200, // 336: cadastre.fsm.v1.DelegationSignerSet.records:type_name -> cadastre.fsm.v1.DelegationSigner
+	210, // 337: cadastre.fsm.v1.RegistrarMove.case:type_name -> cadastre.fsm.v1.Case
+	211, // 338: cadastre.fsm.v1.PlanAction.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
+	216, // 339: cadastre.fsm.v1.PlanAction.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
+	86,  // 340: cadastre.fsm.v1.PlanAction.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
+	212, // 341: cadastre.fsm.v1.PlanAction.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
+	214, // 342: cadastre.fsm.v1.PlanAction.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
+	213, // 343: cadastre.fsm.v1.PlanAction.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
+	221, // 344: cadastre.fsm.v1.PlanAction.undo:type_name -> cadastre.fsm.v1.Undo
+	219, // 345: cadastre.fsm.v1.PlanAction.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
+	223, // 346: cadastre.fsm.v1.PlanItem.seen:type_name -> cadastre.fsm.v1.LogPlace
+	224, // 347: cadastre.fsm.v1.PlanItem.parts:type_name -> cadastre.fsm.v1.UndoPart
+	225, // 348: cadastre.fsm.v1.PlanItem.remarks:type_name -> cadastre.fsm.v1.PlanRemark
+	223, // 349: cadastre.fsm.v1.UndoPart.first:type_name -> cadastre.fsm.v1.LogPlace
+	223, // 350: cadastre.fsm.v1.UndoPart.last:type_name -> cadastre.fsm.v1.LogPlace
+	220, // 351: cadastre.fsm.v1.PlanAdd.action:type_name -> cadastre.fsm.v1.PlanAction
+	222, // 352: cadastre.fsm.v1.PlanAdd.items:type_name -> cadastre.fsm.v1.PlanItem
+	220, // 353: cadastre.fsm.v1.PlanStart.action:type_name -> cadastre.fsm.v1.PlanAction
+	210, // 354: cadastre.fsm.v1.PlanStart.case:type_name -> cadastre.fsm.v1.Case
+	210, // 355: cadastre.fsm.v1.HostServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	210, // 356: cadastre.fsm.v1.ContactServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	235, // 357: cadastre.fsm.v1.DomainTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	207, // 358: cadastre.fsm.v1.DomainTransferRequest.fee:type_name -> cadastre.fsm.v1.Fee
+	235, // 359: cadastre.fsm.v1.ContactTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	247, // 360: cadastre.fsm.v1.ZonePublish.changes:type_name -> cadastre.fsm.v1.OwnerChange
+	249, // 361: cadastre.fsm.v1.OrgCreate.roles:type_name -> cadastre.fsm.v1.OrgRole
+	185, // 362: cadastre.fsm.v1.OrgCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	186, // 363: cadastre.fsm.v1.OrgCreate.voice:type_name -> cadastre.fsm.v1.Phone
+	186, // 364: cadastre.fsm.v1.OrgCreate.fax:type_name -> cadastre.fsm.v1.Phone
+	250, // 365: cadastre.fsm.v1.OrgCreate.contacts:type_name -> cadastre.fsm.v1.OrgContact
+	250, // 366: cadastre.fsm.v1.OrgUpdate.add_contacts:type_name -> cadastre.fsm.v1.OrgContact
+	250, // 367: cadastre.fsm.v1.OrgUpdate.remove_contacts:type_name -> cadastre.fsm.v1.OrgContact
+	249, // 368: cadastre.fsm.v1.OrgUpdate.add_roles:type_name -> cadastre.fsm.v1.OrgRole
+	249, // 369: cadastre.fsm.v1.OrgUpdate.remove_roles:type_name -> cadastre.fsm.v1.OrgRole
+	192, // 370: cadastre.fsm.v1.OrgUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
+	186, // 371: cadastre.fsm.v1.OrgUpdate.voice:type_name -> cadastre.fsm.v1.Phone
+	186, // 372: cadastre.fsm.v1.OrgUpdate.fax:type_name -> cadastre.fsm.v1.Phone
+	210, // 373: cadastre.fsm.v1.OrgServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	235, // 374: cadastre.fsm.v1.KeyrelayCreate.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	256, // 375: cadastre.fsm.v1.KeyrelayCreate.keys:type_name -> cadastre.fsm.v1.RelayedKey
+	201, // 376: cadastre.fsm.v1.RelayedKey.key:type_name -> cadastre.fsm.v1.PublicKey
+	258, // 377: cadastre.fsm.v1.MaintenanceItem.types:type_name -> cadastre.fsm.v1.MaintenanceText
+	259, // 378: cadastre.fsm.v1.MaintenanceItem.systems:type_name -> cadastre.fsm.v1.MaintenanceSystem
+	258, // 379: cadastre.fsm.v1.MaintenanceItem.descriptions:type_name -> cadastre.fsm.v1.MaintenanceText
+	260, // 380: cadastre.fsm.v1.MaintenanceItem.intervention:type_name -> cadastre.fsm.v1.MaintenanceIntervention
+	257, // 381: cadastre.fsm.v1.MaintenanceCreate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	257, // 382: cadastre.fsm.v1.MaintenanceUpdate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	264, // 383: cadastre.fsm.v1.LaunchPhase.phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	4,   // 384: cadastre.fsm.v1.TmchLoad.step:type_name -> cadastre.fsm.v1.TmchLoad.Step
+	270, // 385: cadastre.fsm.v1.TmchLoad.put:type_name -> cadastre.fsm.v1.TmchEntry
+	127, // 386: cadastre.fsm.v1.TmchLoad.lease:type_name -> cadastre.fsm.v1.OutboxLease
+	5,   // 387: cadastre.fsm.v1.LordnStep.step:type_name -> cadastre.fsm.v1.LordnStep.Step
+	296, // 388: cadastre.fsm.v1.LordnStep.results:type_name -> cadastre.fsm.v1.LordnStep.Result
+	127, // 389: cadastre.fsm.v1.LordnStep.lease:type_name -> cadastre.fsm.v1.OutboxLease
+	203, // 390: cadastre.fsm.v1.LaunchApplicationCreate.domain:type_name -> cadastre.fsm.v1.DomainCreate
+	267, // 391: cadastre.fsm.v1.LaunchApplicationCreate.codes:type_name -> cadastre.fsm.v1.LaunchCode
+	264, // 392: cadastre.fsm.v1.LaunchApplicationUpdate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	204, // 393: cadastre.fsm.v1.LaunchApplicationUpdate.change:type_name -> cadastre.fsm.v1.DomainUpdate
+	264, // 394: cadastre.fsm.v1.LaunchApplicationDelete.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	286, // 395: cadastre.fsm.v1.ObjectImport.objects:type_name -> cadastre.fsm.v1.ImportedObject
+	282, // 396: cadastre.fsm.v1.ObjectImport.source:type_name -> cadastre.fsm.v1.FollowedSource
+	244, // 397: cadastre.fsm.v1.ImportedObject.transfer:type_name -> cadastre.fsm.v1.Transfer
+	203, // 398: cadastre.fsm.v1.ImportedObject.domain:type_name -> cadastre.fsm.v1.DomainCreate
+	195, // 399: cadastre.fsm.v1.ImportedObject.host:type_name -> cadastre.fsm.v1.HostCreate
+	190, // 400: cadastre.fsm.v1.ImportedObject.contact:type_name -> cadastre.fsm.v1.ContactCreate
+	75,  // 401: cadastre.fsm.v1.ImportedObject.registrar:type_name -> cadastre.fsm.v1.RegistrarCreate
+	290, // 402: cadastre.fsm.v1.ImportedObject.periods:type_name -> cadastre.fsm.v1.ImportedPeriod
+	291, // 403: cadastre.fsm.v1.ImportedObject.agreed_prices:type_name -> cadastre.fsm.v1.ImportedPrices
+	288, // 404: cadastre.fsm.v1.ImportedObject.checks:type_name -> cadastre.fsm.v1.ImportedCheck
+	289, // 405: cadastre.fsm.v1.ImportedObject.deadline:type_name -> cadastre.fsm.v1.ImportedDeadline
+	287, // 406: cadastre.fsm.v1.ImportedObject.dry_run:type_name -> cadastre.fsm.v1.ImportDryRun
+	293, // 407: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
+	200, // 408: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	129, // 409: cadastre.fsm.v1.WebhookProgress.Report.revision:type_name -> cadastre.fsm.v1.EventPlace
+	129, // 410: cadastre.fsm.v1.WebhookProgress.Report.after:type_name -> cadastre.fsm.v1.EventPlace
+	134, // 411: cadastre.fsm.v1.WebhookProgress.Report.attempts:type_name -> cadastre.fsm.v1.WebhookAttempt
+	412, // [412:412] is the sub-list for method output_type
+	412, // [412:412] is the sub-list for method input_type
+	412, // [412:412] is the sub-list for extension type_name
+	412, // [412:412] is the sub-list for extension extendee
+	0,   // [0:412] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -29209,6 +29350,8 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_BillingRelease)(nil),
 		(*Command_BillingRequest)(nil),
 		(*Command_PortalRenew)(nil),
+		(*Command_BillingCancel)(nil),
+		(*Command_PortalCancel)(nil),
 		(*Command_CustomerJoin)(nil),
 		(*Command_CaseRelease)(nil),
 		(*Command_DomainServerRestore)(nil),
@@ -29239,16 +29382,16 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_PortalDecide)(nil),
 		(*Command_ApplicationsDismiss)(nil),
 	}
-	file_fsm_fsmpb_command_proto_msgTypes[70].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[71].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[72].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[73].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[88].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[123].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[183].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[184].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[196].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[208].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[212].OneofWrappers = []any{
+	file_fsm_fsmpb_command_proto_msgTypes[75].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[90].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[125].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[185].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[186].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[198].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[210].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[214].OneofWrappers = []any{
 		(*PlanAction_DomainServerUpdate)(nil),
 		(*PlanAction_DomainServerSet)(nil),
 		(*PlanAction_DomainLock)(nil),
@@ -29258,19 +29401,19 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*PlanAction_Undo)(nil),
 		(*PlanAction_RegistrarMove)(nil),
 	}
-	file_fsm_fsmpb_command_proto_msgTypes[224].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[238].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[244].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[248].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[249].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[270].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[226].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[240].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[246].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[250].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[251].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[272].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   289,
+			NumMessages:   291,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

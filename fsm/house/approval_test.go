@@ -28,7 +28,7 @@ func TestNameWaitsForAPaymentThatNeedsApproval(t *testing.T) {
 	s.goTo("2027-01-19")
 	payment := s.Do("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 1210`, request).GetWaitingPayment()
 	s.goTo("2027-01-30", "2027-02-01") // a proposal would have lapsed by now
-	s.wantHeld("one.example is past its deadline, and is kept until 2027-02-14. Assign or dismiss payment 1.")
+	s.wantHeld("one.example is past its deadline, and is kept until 2027-07-30. Assign or dismiss payment 1.")
 	proposal := s.Do("operator", "billing_decide", `"number": %d, "registrar": %q, "amount_minor": 1210`, payment, request).GetProposal()
 	s.wantName("one", "2027")
 	s.approves(proposal)

@@ -47,6 +47,11 @@ var commands = map[protoreflect.Name]core.Row{
 		Target:  core.NoTarget(),
 		Handler: core.Handle(checkPortalRenew, portalRenew),
 	},
+	"portal_cancel": {
+		Title: "Order cancelled on the site", Since: registry.LevelOneOrder, From: core.FromCluster, Relay: core.AnyNode(),
+		Target:  core.Named((*fsmpb.PortalCancel).GetPaymentRequest),
+		Handler: core.Handle(checkPortalCancel, portalCancel),
+	},
 	"portal_withdraw": {
 		Title: "Request withdrawn", Since: 6, From: core.FromCluster, Relay: core.AnyNode(),
 		Target:  core.Named((*fsmpb.PortalWithdraw).GetId),
@@ -83,6 +88,12 @@ var commands = map[protoreflect.Name]core.Row{
 		Target:  core.Named(func(c *fsmpb.BillingRequest) string { return cmp.Or(c.GetNames()...) }),
 		Second:  core.Never(core.ChangesNoObject),
 		Handler: core.Handle(checkBillingRequest, billingRequest),
+	},
+	"billing_cancel": {
+		Title: "Order cancelled", Since: registry.LevelOneOrder, From: core.FromOperator | core.ForSupport,
+		Target:  core.Named((*fsmpb.BillingCancel).GetPaymentRequest),
+		Second:  core.Never(core.ChangesNoObject),
+		Handler: core.Handle(checkBillingCancel, billingCancel),
 	},
 	"customer_join": {
 		Title: "Customers joined", Since: 8, From: core.FromOperator | core.ForFinance,

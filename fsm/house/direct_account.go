@@ -108,6 +108,7 @@ func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted bi
 		return
 	case isUndoing: // a reversal changes the credit alone
 	case amount.IsPositive():
+		quoted.References = slices.Concat(quoted.References, othersPaidBy(ctx.Read(), row, quoted))
 		needed := markWanted(ctx, p, quoted, row)
 		usedForDebts := payDebts(ctx, p, quoted, amount.Minus(needed))
 		amount = amount.Minus(usedForDebts)
@@ -142,7 +143,7 @@ func markWanted(
 	isExact := isExactAtLevel10(ctx, amount, references, bankDay)
 
 	var requests []*registry.PaymentRequest
-	var wanted []*registry.PaymentItem
+	var wanted []*line
 	prices := map[string]money.Amount{} // of the wanted items, by reference
 	costs := map[string]money.Amount{}  // the same, with restores at the price that holds for the bank's day
 	collect := func(p *registry.PaymentRequest, name registry.DomainName) {
@@ -158,8 +159,9 @@ func markWanted(
 			at = len(requests)
 			requests = append(requests, p)
 		}
-		if item := itemFor(requests[at], name); !slices.Contains(wanted, item) {
-			wanted = append(wanted, item)
+		item := itemFor(requests[at], name)
+		if !slices.ContainsFunc(wanted, func(l *line) bool { return l.PaymentItem == item }) {
+			wanted = append(wanted, &line{request: requests[at], PaymentItem: item})
 			prices[p.Reference] = prices[p.Reference].Plus(money.Of(item.GrossMinor))
 			costs[p.Reference] = costs[p.Reference].Plus(priceOn(ctx.Read(), &line{request: p, PaymentItem: item}, bankDay))
 		}
@@ -188,7 +190,7 @@ func markWanted(
 	}
 	for _, item := range wanted {
 		if ctx.Has(registry.LevelBankDay) {
-			notePaidOn(item, bankDay, isInFull)
+			notePaidOn(item.PaymentItem, bankDay, isInFull)
 		}
 		item.Refusal = 0
 		item.Want = max(item.Want, registry.WantQuoted)
@@ -200,6 +202,7 @@ func markWanted(
 		p.HasNewPayment = true
 		ctx.Tx().PutPaymentRequest(p)
 	}
+	notePaidAsAsked(ctx, wanted, amount, bankDay)
 	return needed
 }
 

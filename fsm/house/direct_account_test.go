@@ -205,7 +205,7 @@ func TestCustomerIsToldWhenHerCreditGoesElsewhere(t *testing.T) {
 	s.goTo("2026-06-01")
 	s.registers("two", 1)
 	s.goTo("2026-12-11")
-	s.paidOn("2026-12-11", 2420, s.asks("two"))
+	s.paidOn("2026-12-11", 2500, s.asks("two"))
 	s.goTo("2027-01-09")
 	s.asks("two")
 	s.wantName("two", "2029")

@@ -62,7 +62,9 @@ func offer(ctx *core.Context, d *registry.Domain, items []registry.PaymentItem) 
 	ctx.Tx().PutPaymentRequest(p)
 	isRestore := items[0].Operation == registry.OperationRestore
 	credit := ctx.Tx().MoneyOf(p).Credit
-	if isRestore && credit.IsPositive() && ctx.Has(registry.LevelPaidIsBought) {
+	if wasPaidAsAsked(ctx.Read(), &line{request: p, PaymentItem: &p.Items[0]}) {
+		checkSoon(ctx, p)
+	} else if isRestore && credit.IsPositive() && ctx.Has(registry.LevelPaidIsBought) {
 		withoutFee := money.Of(items[0].GrossMinor).Minus(money.Of(items[0].FeeMinor))
 		if credit.Less(withoutFee) { // it may still cover a lower price that was asked in time
 			checkWithOthers(ctx, p)
@@ -78,6 +80,7 @@ func offer(ctx *core.Context, d *registry.Domain, items []registry.PaymentItem) 
 func noteAsked(ctx *core.Context, p *registry.PaymentRequest, due money.Amount) bool {
 	before := money.Of(p.AskedMinor)
 	p.AskedMinor = due.Minor()
+	noteLeastAsked(ctx, p, due)
 	if due.Greater(before) || p.AskedAt.IsZero() {
 		p.AskedAt = ctx.Now()
 	}
@@ -319,6 +322,21 @@ func tellToPay(ctx *core.Context, p *registry.PaymentRequest, occasion string) {
 	tellCustomer(ctx, p, customerNotice{kind: registry.NoticePayment, subject: p.Reference, occasion: occasion})
 }
 
+// tellAtNewAddress mails the unpaid requests again to a contact whose e-mail address has changed, since the old
+// mailbox may have been wrong or lost.
+func tellAtNewAddress(ctx *core.Context, old, next *registry.Contact) {
+	hasNewAddress := next.MailAddress() != "" && next.MailAddress() != old.MailAddress()
+	if !hasNewAddress || !ctx.Has(registry.LevelRequestsFollowAddress) || isQuietChange(ctx) {
+		return
+	}
+	isUnpaid := func(p *registry.PaymentRequest) bool {
+		return money.Of(p.AskedMinor).IsPositive() && IsOfItsContact(ctx.Read(), p)
+	}
+	for _, p := range ctx.Tx().PaymentRequestsIf(store.RequestsOf(next.ROID), maxOpenRequests, isUnpaid) {
+		tellToPay(ctx, p, commandPlace(ctx))
+	}
+}
+
 // tellOfCredit mails the customer that money is left over.
 func tellOfCredit(ctx *core.Context, p *registry.PaymentRequest) {
 	tellCustomer(ctx, p, customerNotice{kind: registry.NoticeCredit, subject: p.Reference, occasion: commandPlace(ctx)})
@@ -367,6 +385,7 @@ func tellCustomer(ctx *core.Context, p *registry.PaymentRequest, notice customer
 // withdrawRestores voids the offers to restore a name that is back, so that they cannot undo a later deletion.
 func withdrawRestores(ctx *core.Context, d *registry.Domain) {
 	isRestore := func(i registry.PaymentItem) bool { return i.ROID == d.ROID && i.Operation == registry.OperationRestore }
+	withdrawReplacedRestores(ctx, d)
 	for _, p := range ctx.Tx().PaymentRequests(store.RequestsFor(d.ROID), maxPastRequests) {
 		if at := slices.IndexFunc(p.Items, isRestore); at >= 0 {
 			p.Items[at].State = registry.ItemVoid

@@ -61,7 +61,7 @@ func TestNameWaitsForAPaymentOfItsFormerCustomer(t *testing.T) {
 	s.goTo("2027-01-11", "2027-01-28")
 	s.wantIn(s.transfer(1210, old), "no longer has the contact")
 	s.goTo("2027-01-30", "2027-01-31")
-	s.wantHeld(heldUntil + "Assign or dismiss payment 1.")
+	s.wantHeld(heldForPayment)
 	s.wantProposedName(1, "one.example")
 	logtest.Check(t, s.staff("billing_decide", `"number": 1, "amount_minor": 1210, "registrar": "one.example"`))
 	s.wantName("one", "2028")

@@ -77,16 +77,21 @@ func repriceTimely(tx *store.ReadTx, s *spending) (repriced []*line) {
 		if timely.Less(price) {
 			continue
 		}
-		l.Years = years
-		l.GrossMinor = price.Minor()
-		l.FeeMinor = 0
-		l.MissedAt = missedAt
-		if !free.Less(price) {
-			l.Want = registry.WantPaid
-		}
+		l.spareFee(price, years, missedAt, free)
 		repriced = append(repriced, l)
 	}
 	return repriced
+}
+
+// spareFee gives a restore the price and the years of its missed renewal. It is paid if the free credit covers that.
+func (l *line) spareFee(price money.Amount, years uint32, missedAt time.Time, free money.Amount) {
+	l.Years = years
+	l.GrossMinor = price.Minor()
+	l.FeeMinor = 0
+	l.MissedAt = missedAt
+	if !free.Less(price) {
+		l.Want = registry.WantPaid
+	}
 }
 
 // priceOn returns what a line costs a customer whose money reached the bank on the given day. For a restore, timely
@@ -124,14 +129,20 @@ func claimOf(tx *store.ReadTx, l *line) registry.Want {
 	return l.Want
 }
 
-// missedRenewals returns the items by which the customer was offered the renewal that a restore replaces.
-func missedRenewals(tx *store.ReadTx, restore *line) (items []*registry.PaymentItem) {
-	for _, p := range tx.PaymentRequests(store.PastRequestsFor(restore.ROID), maxPastRequests) {
+// missedRequests returns the requests by which the customer was offered the renewal that a restore replaces.
+func missedRequests(tx *store.ReadTx, restore *line) []*registry.PaymentRequest {
+	past := tx.PaymentRequests(store.PastRequestsFor(restore.ROID), maxPastRequests)
+	return slices.DeleteFunc(past, func(p *registry.PaymentRequest) bool {
 		item := itemFor(p, restore.Name)
 		isSameTerm := item.Operation == registry.OperationRenew && item.ExpiresAt.Equal(restore.ExpiresAt)
-		if isSameTerm && shareAccount(p, restore.request) {
-			items = append(items, item)
-		}
+		return !isSameTerm || !shareAccount(p, restore.request)
+	})
+}
+
+// missedRenewals returns the items of the missedRequests for the name of the restore.
+func missedRenewals(tx *store.ReadTx, restore *line) (items []*registry.PaymentItem) {
+	for _, p := range missedRequests(tx, restore) {
+		items = append(items, itemFor(p, restore.Name))
 	}
 	return items
 }
@@ -188,24 +199,11 @@ func askedForRenewal(tx *store.ReadTx, restore *line) (price money.Amount, years
 	return price, years
 }
 
-// timelyCredit returns how much of the credit in a request's account the bank had by the given day. It includes
-// returned, the money that was returned or taken back since, because the customer could not replace that money in time.
-//
-// For example, a stranger's 5.00 lower the amount to 7.10, and the bank has these on 20 January. On 5 February staff
-// take the 5.00 back and book the 7.10. Then 12.10 are timely. The restore costs 12.10, of which 5.00 are due.
+// timelyCredit returns how much of the credit in a request's account the bank had by the given day. At levels 10 and
+// 11 that includes returned, the money that was returned or taken back since.
 func timelyCredit(tx *store.ReadTx, p *registry.PaymentRequest, day time.Time) (timely, returned money.Amount) {
-	account := store.CreditAccount(p.CustomerNumber)
-	var others []*store.LedgerRow
-	for _, row := range creditRowsSince(tx, p, day) {
-		isReturn := row.From == account && row.Kind == store.LedgerCustomerPayment
-		isBookedSince := !tx.Calendar().Day(row.At).Before(day)
-		if isReturn && isBookedSince && tx.FeatureLevel() >= registry.LevelReplacedPayment {
-			returned = returned.Plus(row.Amount)
-		} else {
-			others = append(others, row)
-		}
-	}
-	return tx.MoneyOf(p).Credit.Plus(returned).Minus(lateIn(tx, p, others, day)), returned
+	rows, returned := withoutReturnsAtLevel11(tx, p, creditRowsSince(tx, p, day), day)
+	return tx.MoneyOf(p).Credit.Plus(returned).Minus(lateIn(tx, p, rows, day)), returned
 }
 
 // creditRowsSince returns the rows that can have changed the credit in a request's account after the given day,
@@ -264,16 +262,29 @@ func isTimelySale(tx *store.ReadTx, row *store.LedgerRow, day time.Time) bool {
 	return slices.ContainsFunc(p.Items, isTimely) && !slices.ContainsFunc(p.Items, isOtherSale)
 }
 
-// reopenOrder opens the items of a lapsed order again, if the bank had the payment by the order's last day, and
-// the payment and the credit together cover all items that can still be bought.
+// reopenOrder opens the lapsed or replaced items of an order again, if a payment buys them.
+func reopenOrder(ctx *core.Context, p *registry.PaymentRequest, payment *store.LedgerRow) {
+	items := reopenedItems(ctx.Read(), p, billing.PaidIn(payment), bankDayOf(ctx.Read(), payment), ctx.Now())
+	if items != nil {
+		p.Items = items
+		followOrder(ctx, p)
+		checkSoon(ctx, p)
+	}
+}
+
+// reopenedItems returns the items of a lapsed or replaced order as a payment leaves them, or nil if it opens none.
+// The bank must have had the payment by the last day of a lapsed order, and the payment and the credit together must
+// cover all items that can still be bought.
 //
 // For example, an order for new.example has to be paid by 11 March 2026, and staff book its 24.20 on 1 June. If
 // the bank had the payment on 11 March, the name is registered. If the bank had it on 12 March, the name stays free.
-func reopenOrder(ctx *core.Context, p *registry.PaymentRequest, payment *store.LedgerRow) {
-	tx := ctx.Read()
-	hasLapsed := !p.EndsAt.IsZero() && !lapseOf(p).After(ctx.Now())
-	if !ctx.Has(registry.LevelBankDay) || !hasLapsed || !wasInTimeForOrder(tx, p, bankDayOf(tx, payment)) {
-		return
+func reopenedItems(tx *store.ReadTx, p *registry.PaymentRequest, amount money.Amount, day, now time.Time) []registry.PaymentItem {
+	mayReopen := slices.ContainsFunc(p.Items, isReplaced)
+	if hasLapsed := !p.EndsAt.IsZero() && !lapseOf(p).After(now); hasLapsed {
+		mayReopen = wasInTimeForOrder(tx, p, day)
+	}
+	if tx.FeatureLevel() < registry.LevelBankDay || !mayReopen {
+		return nil
 	}
 	items := slices.Clone(p.Items)
 	var price money.Amount
@@ -283,11 +294,10 @@ func reopenOrder(ctx *core.Context, p *registry.PaymentRequest, payment *store.L
 			price = price.Plus(money.Of(item.GrossMinor))
 		}
 	}
-	available := tx.MoneyOf(p).Credit.Plus(billing.PaidIn(payment))
-	if !available.Less(price) {
-		p.Items = items
-		checkSoon(ctx, p)
+	if tx.MoneyOf(p).Credit.Plus(amount).Less(price) {
+		return nil
 	}
+	return items
 }
 
 // wasInTimeForOrder reports whether a request has a last day of its own, and the given day is no later.
@@ -295,10 +305,11 @@ func wasInTimeForOrder(tx *store.ReadTx, p *registry.PaymentRequest, day time.Ti
 	return !p.EndsAt.IsZero() && !day.After(tx.Calendar().Day(p.EndsAt))
 }
 
-// reopenedItem returns an item of a lapsed order as a paid one, and whether it can then be bought.
+// reopenedItem returns an item of a lapsed or replaced order as a paid one, and whether it can then be bought.
 func reopenedItem(tx *store.ReadTx, p *registry.PaymentRequest, item registry.PaymentItem) (registry.PaymentItem, bool) {
 	// A restore does not lapse while its name waits, so a void restore was for an earlier deletion.
-	if item.State == registry.ItemVoid && item.Operation != registry.OperationRestore {
+	mayHaveLapsed := item.Operation != registry.OperationRestore && item.Withdrawal == ""
+	if item.State == registry.ItemVoid && (mayHaveLapsed || isReplaced(item)) {
 		item.State = registry.ItemOpen
 	}
 	item.Want = registry.WantPaid

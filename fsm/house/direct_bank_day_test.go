@@ -137,8 +137,10 @@ func TestAmountThatAMistakeHadLoweredCostsNoFee(t *testing.T) {
 }
 
 // With a stranger's 5.00, the customer's 19.20 had covered two of three names. Only these two cost no fee.
-func TestMoneyThatWasTakenBackCountsOnce(t *testing.T) {
-	s, request := expiredShop(t, "one", "two", "three")
+func TestMoneyThatWasTakenBackCountsOnceAtLevel11(t *testing.T) {
+	s := newShopAt(t, registry.LevelSurplusWaits, "one", "two", "three")
+	s.goTo("2026-12-11", "2027-01-10")
+	request := s.open()[0]
 	s.imports(arrived("2027-01-10", 500))
 	logtest.Check(t, s.decides(`"registrar": %q`, request))
 	s.goTo("2027-01-30", "2027-02-05")

@@ -165,7 +165,7 @@ func TestNameWaitsForAPaymentThatMayBeItsOwn(t *testing.T) {
 			s.wantName("one", "deleted")
 			continue
 		}
-		s.wantHeld(heldUntil + "Assign or dismiss payment 1.")
+		s.wantHeld(heldForPayment)
 		logtest.Check(t, s.decides(`"shares": [{"payer": "One.example", "amount_minor": 1210}]`))
 		s.wantName("one", "2028")
 		s.wantName("theirs", "2028") // as it was registered

@@ -19,7 +19,7 @@ const (
 	maxWarnings = 4
 	// booksDays is how long a name waits for the books before its deletion. It covers a holiday of the bookkeeper.
 	booksDays = 14
-	// A name that waits in redemption is looked at daily for dailyLookDays, and then every rareLookDays, since
+	// A name that waits is looked at daily for dailyLookDays, and then every rareLookDays, since
 	// each look adds a version to its history.
 	dailyLookDays = 70
 	rareLookDays  = 7
@@ -99,11 +99,12 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 
 	lastDay := cmp.Or(item.LastDay, Deadline(d))
 	wait := waitOf(tx, p, d, lastDay, paid)
-	hasWaitedEnough := item.DaysWaited >= booksDays && !wait.IsFinal
+	hasWaitedEnough := item.DaysWaited >= wait.mostDays() && !wait.IsFinal
 	if hasWaitedEnough || !wait.HasReason() {
 		return nil
 	}
-	if item.DaysWaited >= dailyLookDays {
+	endsSoon := !wait.IsFinal && item.DaysWaited+rareLookDays > wait.mostDays()
+	if item.DaysWaited >= dailyLookDays && !endsSoon {
 		return func() {
 			nextLook := policy.AddDays(ctx.Now(), rareLookDays)
 			putOff(ctx, p, d, delay{until: nextLook, lastDay: lastDay, daysWaited: item.DaysWaited + rareLookDays})

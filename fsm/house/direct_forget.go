@@ -2,6 +2,7 @@ package house
 
 import (
 	"slices"
+	"time"
 
 	"cadastre/fsm/core"
 	"cadastre/registry"
@@ -31,11 +32,14 @@ func forgetQuotes(ctx *core.Context, p *registry.PaymentRequest, payment *store.
 
 func forgetQuote(p *registry.PaymentRequest, item *registry.PaymentItem) {
 	want := registry.WantUnknown
-	if !p.EndsAt.IsZero() || p.Application != "" {
+	if isOrder(p) {
 		want = registry.WantOrdered
 	}
 	if item.State == registry.ItemOpen {
 		item.Want = min(item.Want, want)
+	}
+	if item.Operation == registry.OperationRenew {
+		item.PaidOn = time.Time{}
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
@@ -24,8 +25,8 @@ const (
 	maxNamesGathered = 200
 	// gatherDays is how much earlier than its own first notice a name may join the request for another name.
 	gatherDays = 30
-	// maxRequestsOfName bounds the open requests for a name. It allows one request for each period, and a few
-	// requests for several names. The registry's own requests are made regardless of this limit.
+	// maxRequestsOfName bounds the open requests for a name below registry.LevelOneOrder. It allows one request
+	// for each period, and a few for several names. The registry's own requests are made regardless of this limit.
 	maxRequestsOfName = 16
 	// requestMemoryYears is how long a reference without invoices stays known, since people pay late or quote
 	// last year's reference.
@@ -57,6 +58,11 @@ func requestFor(ctx *core.Context, d *registry.Domain, items []registry.PaymentI
 			break
 		}
 		if old.CustomerNumber == number && slices.EqualFunc(old.Items, items, isSameItem) {
+			return old, false
+		}
+		if old.CustomerNumber == number && isWithdrawn(old) { // so that changing one's mind makes no further requests
+			old.Items = items
+			old.CheckAt = time.Time{}
 			return old, false
 		}
 		reference = registry.RequestReference(reference)
@@ -187,6 +193,7 @@ func requestForApplication(ctx *core.Context, application *registry.PortalReques
 		p.CustomerNumber = customerOfApplicant(ctx, application)
 		p.Items[0].Want = registry.WantOrdered
 		p.AskedMinor = application.PriceMinor
+		replaceOrders(ctx, p)
 	}
 	checkSoon(ctx, p) // the customer's credit may cover the request
 }
@@ -266,7 +273,7 @@ func requestRegistration(ctx *core.Context, c *fsmpb.BillingRequest) (*fsmpb.Res
 			State:      registry.ItemOpen,
 		})
 	}
-	p, isNew := requestFor(ctx, first, items)
+	p, isNew := orderFor(ctx, first, items)
 	return order(ctx, p, isNew), nil
 }
 
@@ -317,9 +324,10 @@ func requestRenewal(ctx *core.Context, c *fsmpb.BillingRequest, language string)
 		}
 		items = append(items, item)
 	}
-	p, isNew := requestFor(ctx, first, items)
+	p, isNew := orderFor(ctx, first, items)
 	for _, item := range items {
-		if isNew && len(ctx.Tx().PaymentRequests(store.RequestsFor(item.ROID), maxRequestsOfName)) == maxRequestsOfName {
+		hasLimit := isNew && !ctx.Has(registry.LevelOneOrder)
+		if hasLimit && len(ctx.Tx().PaymentRequests(store.RequestsFor(item.ROID), maxRequestsOfName)) == maxRequestsOfName {
 			return nil, core.Refuse(registry.CodeDataPolicy, "name", string(item.Name),
 				"the name has %d open payment requests; pay one of those", maxRequestsOfName)
 		}
@@ -343,6 +351,7 @@ func order(ctx *core.Context, p *registry.PaymentRequest, isNew bool) *fsmpb.Res
 	for n := range p.Items {
 		p.Items[n].Want = max(p.Items[n].Want, registry.WantOrdered)
 	}
+	replaceOrders(ctx, p)
 	noteAsked(ctx, p, StandingOf(ctx.Read(), p).Due)
 	checkSoon(ctx, p)
 	tellToPay(ctx, p, today(ctx, "asked"))

@@ -112,7 +112,7 @@ func TestRecoveredInvoiceKeepsTheMoneyForItsNames(t *testing.T) {
 	}
 }
 
-// Jane's credit of 12.10 has renewed two.example at her order. The backup has no request for that name.
+// Jane's credit of 13.00 has renewed two.example at her order. The backup has no request for that name.
 func TestRecoveredInvoiceQuotesANameWithoutARequest(t *testing.T) {
 	atBackup := func() shop {
 		s := newShop(t, "one")
@@ -120,7 +120,7 @@ func TestRecoveredInvoiceQuotesANameWithoutARequest(t *testing.T) {
 		s.registers("two", 1)
 		s.registers("third", 2)
 		s.goTo("2026-12-11")
-		s.paidOn("2026-12-11", 1210+1210, s.asks("third"))
+		s.paidOn("2026-12-11", 1210+1300, s.asks("third"))
 		s.goTo("2027-01-09")
 		return s
 	}

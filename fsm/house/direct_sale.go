@@ -112,7 +112,9 @@ func settle(ctx *core.Context, reference string) (hasSold bool) {
 func spendWithDates(ctx *core.Context, requests []*registry.PaymentRequest) *spending {
 	tx := ctx.Read()
 	s := spend(tx, requests)
-	if repriced := repriceTimely(tx, s); len(repriced) > 0 {
+	repriced := repricePaidAsAsked(tx, s)
+	repriced = append(repriced, repriceTimely(tx, s)...)
+	if len(repriced) > 0 {
 		for _, l := range repriced {
 			ctx.Tx().PutPaymentRequest(l.request)
 		}

@@ -326,8 +326,8 @@ func isForSale(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.Paym
 	d, isRegistered := tx.Domain(item.Name)
 	if p.Application != "" {
 		application, found := tx.PortalRequest(p.Application)
-		isWaiting := found && application.State == registry.RequestWaiting && application.Payment == p.Reference
-		return isWaiting && !isRegistered
+		isWaiting := found && application.State == registry.RequestWaiting
+		return isWaiting && !isRegistered && (application.Payment == p.Reference || isReplaced(*item))
 	}
 	if item.Operation == registry.OperationCreate {
 		return !isRegistered && !tx.HasLostItsContact(p)

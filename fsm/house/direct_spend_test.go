@@ -90,7 +90,7 @@ func TestCreditRenewsANameBesideOneThatWasGivenUp(t *testing.T) {
 	s.registers("keep", 1)
 	s.registers("other", 2)
 	s.goTo("2026-12-11", "2027-01-10", "2027-01-30", "2027-02-10")
-	s.paidOn("2027-02-10", 1210+1210, s.asks("other"))
+	s.paidOn("2027-02-10", 1210+1300, s.asks("other"))
 	s.wantRequest(s.requestFor("keep"), "paid due 0.00 left 0.00")
 	s.wantName("keep", "2027")
 	s.goTo("2027-03-01")

@@ -35,6 +35,20 @@ func (Customers) ChoiceFor(tx *store.ReadTx, p *store.BankPayment) (choice billi
 	return choice
 }
 
+// othersPaidBy returns the references of the customer's other requests, if a payment is exactly for those too.
+// An import has divided such a payment already, but one that staff or a card provider book comes whole.
+func othersPaidBy(tx *store.ReadTx, payment *store.LedgerRow, quoted billing.Quoted) (references []string) {
+	if tx.FeatureLevel() < registry.LevelSumPaysAll {
+		return nil
+	}
+	whole := &store.BankPayment{Request: payment.Request, Quoted: quoted.References, Amount: payment.Amount, Day: bankDayOf(tx, payment)}
+	choice := Customers{}.ChoiceFor(tx, whole)
+	for _, other := range choice.PaidBy(tx, whole.Amount) {
+		references = append(references, other.Reference)
+	}
+	return references
+}
+
 // TellOfSurplus implements billing.Customers. The mail about money that is left reads the waiting payment.
 func (Customers) TellOfSurplus(ctx *core.Context, p *store.BankPayment) {
 	if paid, found := ctx.Tx().PaymentRequest(p.Request); found {
@@ -73,9 +87,9 @@ func choiceBeside(
 		case hasLostInvoice(tx, other, lines):
 			choice.Needed = choice.Needed.Plus(due)
 		default:
-			// A request that shares a name with a quoted one is an alternative to that.
-			isInSum := len(lines) == len(all) && !slices.ContainsFunc(lines, wasDeleted)
-			choice.Others = append(choice.Others, billing.OtherRequest{Reference: other.Reference, Due: due, IsInSum: isInSum})
+			choice.Others = append(choice.Others, billing.OtherRequest{
+				Reference: other.Reference, Due: due, IsAlternative: len(lines) < len(all), IsRestore: slices.ContainsFunc(lines, wasDeleted),
+			})
 		}
 	}
 	return choice
@@ -95,6 +109,10 @@ func neededByQuoted(
 			continue
 		}
 		needed = needed.Plus(money.Of(old.DebtMinor))
+		if items := reopenedItems(tx, old, p.Amount, p.Day, tx.Now()); slices.ContainsFunc(items, isReplaced) {
+			old.Items = items
+			old.AskedMinor = old.SumMinor(registry.ItemOpen)
+		}
 		for _, item := range quotedItems(tx, old, p.Day) {
 			l := presentLine(tx, old, item, p.Day)
 			if l == nil || isQuoted[l.Name] {

@@ -52,7 +52,7 @@ func TestSurplusPaysAllOthersOrNoneOrWaits(t *testing.T) {
 		2420:        {"booked 12.10 to", "2028", "0.00"},
 		2421:        {"waits: a surplus of 24.21", "2027", "0.00"},
 		7260:        {"waits: a surplus of 72.60", "2027", "0.00"},
-		2420 + 7260: {"waits: a surplus of 96.80", "2027", "0.00"},
+		2421 + 7260: {"waits: a surplus of 96.81", "2027", "0.00"},
 	} {
 		t.Run(fmt.Sprint(surplus), func(t *testing.T) {
 			s := choiceShop(t)
@@ -61,6 +61,22 @@ func TestSurplusPaysAllOthersOrNoneOrWaits(t *testing.T) {
 			s.wantIn(s.firstPayment().Outcome(), want.outcome)
 			s.wantNames("deleted", "2028", want.others, want.others)
 			s.wantMoney(a, want.credit+" 0.00")
+		})
+	}
+}
+
+func TestSumOfAllRequestsPaysTheRestoresToo(t *testing.T) {
+	const sum = 3*1210 + 7260
+	for way, pays := range map[string]func(s shop, reference string){
+		"by bank": func(s shop, reference string) { s.pays(sum, reference) },
+		"by card": func(s shop, reference string) { s.paidOn(surplusDay, sum, reference) },
+	} {
+		t.Run(way, func(t *testing.T) {
+			s := choiceShop(t)
+			a := s.requestFor("a")
+			pays(s, a)
+			s.wantNames("2028", "2028", "2028", "2028")
+			s.wantMoney(a, "0.00 0.00")
 		})
 	}
 }
@@ -106,9 +122,11 @@ func TestWaitingSurplusPostponesDeletionAndKeepsItsDay(t *testing.T) {
 		s.wantIn(fmt.Sprint(invoice.ReadStatus(tx).Warnings), "surplus waits for your choice of names or credit: 1")
 	})
 	s.goTo("2027-03-01", "2027-03-21")
-	s.waitUntil("2027-04-03")
+	s.waitUntil("2027-03-29")
+	s.wantNeglected(map[string]int{"a decision on a payment": 3})
+	s.waitUntil("2027-09-16")
 	s.wantNames("deleted", "2028", "2027", "2027")
-	s.waitUntil("2027-04-04")
+	s.waitUntil("2027-09-17") // 180 days later
 	s.wantNames("deleted", "2028", "deleted", "deleted")
 	s.wantIn(fmt.Sprint(s.paymentWithChoices().SurplusAdvice()), "12.10 to restore c.example")
 	logtest.Check(t, s.decides(`"registrar": "c.example"`))
@@ -217,16 +235,35 @@ func TestReferenceQuotesNoNameThatHasLeftItsRequest(t *testing.T) {
 	}
 }
 
-func TestReturnWaitsUntilTheSurplusIsBooked(t *testing.T) {
-	s := choiceShop(t)
-	a := s.requestFor("a")
-	s.imports(arrived(surplusDay, 2420, a))
-	returned := arrived(surplusDay, -2420, a)
-	returned.IsReversal = true
-	s.imports(returned)
+func TestReturnTakesBackNoMoreThanWasBooked(t *testing.T) {
 	const assignReturn = `"number": 2, "amount_minor": -2420, "registrar": %q`
-	s.wantIn(fmt.Sprint(s.staff("billing_decide", assignReturn, a)), "first run: cadastre billing assign 1 "+a)
-	logtest.Check(t, s.decides(`"registrar": %q`, a))
-	logtest.Check(t, s.staff("billing_decide", assignReturn, a))
-	s.wantMoney(a, "-12.10 0.00") // the year that the payment has bought
+	for _, isDismissed := range []bool{false, true} {
+		s := choiceShop(t)
+		a := s.requestFor("a")
+		s.imports(arrived(surplusDay, 2420, a))
+		if isDismissed {
+			logtest.Check(t, s.decides(`"dismiss": true`))
+		}
+		returned := arrived(surplusDay, -2420, a)
+		returned.IsReversal = true
+		s.imports(returned)
+		logtest.Check(t, s.staff("billing_decide", assignReturn, a))
+		s.wantMoney(a, "-12.10 0.00") // the year that the payment has bought
+		s.wantIn(fmt.Sprint(s.staff("billing_decide", assignReturn, a)), "it returns payment 1, of which the customer has nothing")
+
+		logtest.Check(t, s.decides(`"registrar": %q`, a))
+		s.wantMoney(a, "0.00 0.00")
+		logtest.Check(t, s.staff("billing_decide", assignReturn, a))
+		s.wantMoney(a, "-12.10 0.00")
+	}
+}
+
+func TestReturnOfADismissedPaymentTakesNothing(t *testing.T) {
+	s, request := expiredShop(t, "one")
+	returned := arrived("2027-01-10", -1210, request)
+	returned.IsReversal = true
+	s.imports(arrived("2027-01-09", 1210, request), returned)
+	logtest.Check(t, s.decides(`"dismiss": true`))
+	s.wantIn(fmt.Sprint(s.staff("billing_decide", `"number": 2, "amount_minor": -1210, "registrar": %q`, request)), "dismiss it")
+	s.wantRequest(request, "unpaid due 12.10 left 0.00")
 }

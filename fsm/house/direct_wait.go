@@ -20,6 +20,8 @@ import (
 const (
 	// MaxReleased bounds the names of one release: a month's unpaid names of a large registry.
 	MaxReleased = 1000
+	// moneyDays bounds how long a deletion waits for the decision on a payment that would pay for the name.
+	moneyDays = 180
 	// applicationBooksDays bounds how long an applicant's data is kept for a payment that the books may lack.
 	applicationBooksDays = 180
 )
@@ -29,9 +31,13 @@ type Wait struct {
 	Name registry.DomainName
 	// LastDay was the last day for payment, and Until is when the name goes whatever the books say.
 	LastDay, Until time.Time
+	// ActBy is when staff should have ended the wait. It is before Until only if IsCovered is set.
+	ActBy time.Time
 	// IsFinal is set at the end of redemption, where the name waits beyond Until. IsOverdue is set once
-	// the name has waited beyond Until.
+	// the name has waited beyond ActBy.
 	IsFinal, IsOverdue bool
+	// IsCovered is set before the deletion if Payment came in time, and has enough for the name.
+	IsCovered bool
 	// NeedsStatement is set while the statements do not reach past LastDay. Missing names the lacking
 	// statement, if it is known.
 	NeedsStatement bool
@@ -46,6 +52,14 @@ type Wait struct {
 
 // HasReason reports whether anything is left to wait for.
 func (w Wait) HasReason() bool { return w.NeedsStatement || w.Payment != 0 || w.Refusal != 0 }
+
+// mostDays returns for how many days the deletion of the name may wait.
+func (w Wait) mostDays() uint32 {
+	if w.IsCovered {
+		return moneyDays
+	}
+	return booksDays
+}
 
 // isFinal reports whether nothing brings a name back after its next deadline.
 func isFinal(tx *store.ReadTx, d *registry.Domain) bool {
@@ -66,27 +80,38 @@ func waitOf(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain, la
 	w := Wait{
 		Name:      d.Name,
 		LastDay:   lastDay,
-		Until:     endOfWait(d, item),
+		ActBy:     endOfWait(d, item, booksDays),
 		IsFinal:   isFinal(tx, d),
 		IsOverdue: item.DaysWaited > booksDays,
-		Payment:   billing.WaitingFor(tx, p.CustomerNumber, d.Name),
 	}
 	day := tx.Calendar().Day(lastDay)
-	if w.IsFinal {
+	waiting := billing.WaitingFor(tx, p.CustomerNumber, d.Name)
+	if len(waiting) > 0 {
+		w.Payment = waiting[0].Number
+	}
+	covering := slices.IndexFunc(waiting, func(payment *store.BankPayment) bool {
+		return payment.Currency == p.Currency && !payment.Day.After(day) && !payment.Rest().Less(leastPrice(item))
+	})
+	switch {
+	case w.IsFinal:
 		w.Missing, w.NeedsStatement = missingStatement(tx, p.Currency, day, item.DaysWaited)
 		w.Payment = cmp.Or(w.Payment, billing.TakenBack(tx, p.Currency))
-	} else {
+	case covering >= 0 && tx.FeatureLevel() >= registry.LevelMoneyKeepsName:
+		w.IsCovered = true
+		w.Payment = waiting[covering].Number
+	default:
 		w.NeedsStatement = !billing.ReachesPast(tx, p.Currency, day)
 	}
+	w.Until = endOfWait(d, item, w.mostDays())
 	if paid != nil {
 		w.Refusal = paid.Refusal
 	}
 	return w
 }
 
-// endOfWait returns when the name of an item will have waited for booksDays.
-func endOfWait(d *registry.Domain, item *registry.PaymentItem) time.Time {
-	daysLeft := booksDays - min(booksDays, item.DaysWaited)
+// endOfWait returns when the name of an item will have waited for the given number of days.
+func endOfWait(d *registry.Domain, item *registry.PaymentItem, days uint32) time.Time {
+	daysLeft := days - min(days, item.DaysWaited)
 	return policy.AddDays(Deadline(d), daysLeft)
 }
 
@@ -107,12 +132,14 @@ func waitOfRefused(tx *store.ReadTx, d *registry.Domain, l, paid *line) Wait {
 		return Wait{}
 	}
 	if l.Operation == registry.OperationRenew {
-		return Wait{Name: d.Name, LastDay: cmp.Or(l.LastDay, Deadline(d)), Until: endOfWait(d, l.PaymentItem), Refusal: paid.Refusal}
+		until := endOfWait(d, l.PaymentItem, booksDays)
+		return Wait{Name: d.Name, LastDay: cmp.Or(l.LastDay, Deadline(d)), Until: until, ActBy: until, Refusal: paid.Refusal}
 	}
 	return Wait{
 		Name:      d.Name,
 		LastDay:   Deadline(d),
 		Until:     l.RefusedAt,
+		ActBy:     l.RefusedAt,
 		Refusal:   paid.Refusal,
 		IsFinal:   true,
 		IsOverdue: tx.Now().After(policy.AddDays(l.RefusedAt, booksDays)),
@@ -184,7 +211,7 @@ func mayBePaid(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.Paym
 		fits = isInTime && waiting.Currency == p.Currency && waiting.Rest() == money.Of(p.AskedMinor)
 		return !fits
 	})
-	return fits || billing.WaitingFor(tx, p.CustomerNumber, item.Name) != 0
+	return fits || len(billing.WaitingFor(tx, p.CustomerNumber, item.Name)) > 0
 }
 
 // billingRelease ends the wait of names at the end of their redemption period. They go when they are next looked at.

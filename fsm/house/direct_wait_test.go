@@ -130,3 +130,48 @@ func TestPaymentOnAnotherAccountIsNoDuplicate(t *testing.T) {
 		s.wantName("one", want)
 	}
 }
+
+// The last day is 30 January. The name waits for 14 days, or for 180 if the payment would pay for it.
+func TestDeletionWaitsForAPaymentWithASlip(t *testing.T) {
+	for name, c := range map[string]struct {
+		day                string
+		minor              int64
+		lastKept, firstOut string
+	}{
+		"in time and in full": {"2027-01-30", 1210, "2027-07-28", "2027-07-29"},
+		"too little":          {"2027-01-30", 1209, "2027-02-12", "2027-02-13"},
+		"too late":            {"2027-01-31", 1210, "2027-02-12", "2027-02-13"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, request := expiredShop(t, "one")
+			s.waitUntil("2027-01-31")
+			payment := arrived(c.day, c.minor)
+			payment.Text = request[:9] + request[10:]
+			s.imports(payment)
+			s.goTo("2027-02-01")
+			s.wantHeld("one.example is past its deadline, and is kept until " + c.firstOut + ". Assign or dismiss payment 1.")
+			s.waitUntil(c.lastKept)
+			s.wantName("one", "2027")
+			s.wantNeglected(map[string]int{"a decision on a payment": 1})
+			s.waitUntil(c.firstOut)
+			s.wantName("one", "deleted")
+			s.goTo("2028-01-01")
+			s.wantRestorable(true)
+		})
+	}
+}
+
+func TestDecisionEndsTheWaitForAPayment(t *testing.T) {
+	for decision, want := range map[string]string{`"dismiss": true`: "deleted", `"registrar": "one.example"`: "2028"} {
+		s, request := expiredShop(t, "one")
+		payment := arrived("2027-01-10", 1210)
+		payment.Text = request[:19]
+		s.imports(payment)
+		s.waitUntil("2027-03-01")
+		logtest.Check(t, s.decides("%s", decision))
+		s.waitUntil("2027-03-02")
+		s.wantName("one", want)
+	}
+}
+
+const heldForPayment = "one.example is past its deadline, and is kept until 2027-07-29. Assign or dismiss payment 1."

@@ -82,8 +82,7 @@ func errNotTheFee(p *registry.PaymentRequest, standing Standing, amount, fee mon
 }
 
 func checkBillingWaive(k *core.Checker, c *fsmpb.BillingWaive) {
-	k.Require(registry.IsRequestReference(c.GetPaymentRequest()), "reference", c.GetPaymentRequest(),
-		"want the reference of a payment request; see: cadastre billing requests")
+	checkReference(k, c.GetPaymentRequest())
 	k.Require(money.Of(c.GetAmountMinor()).IsPositive(), "amount", "", "give the amount that is missing")
 	k.Require(k.Reason != "", "reason", "", "say why the customer need not pay the rest")
 }

@@ -7,7 +7,7 @@
 //
 //   - Each contact belongs to a stored customer (direct_customer.go).
 //   - A request lists names and prices (direct_request.go), and each name that is due has a request
-//     (direct_ask.go).
+//     (direct_ask.go). A customer has one open order for a name (direct_order.go).
 //   - A payment goes to the customer's account and marks names as wanted (direct_account.go). One function
 //     decides what the account buys (direct_spend.go). A surplus that leaves a choice of names waits
 //     for staff (direct_surplus.go). What a wrong assignment has bought is a debt of its request alone
@@ -16,6 +16,7 @@
 //     crash or a restore after a payment loses nothing. The invoice follows (direct_invoice.go).
 //   - An unpaid name goes only when the books show that it is unpaid (direct_deadline.go,
 //     direct_wait.go), and a payment that is booked late counts from the bank's day (direct_bank_day.go).
+//     Who has paid in time what was asked owes no restore fee (direct_paid_as_asked.go).
 //   - A name without a holder waits for staff (direct_no_holder.go).
 //
 // The files named legacy hold the rules of earlier feature levels, which old logs still need.

@@ -46,6 +46,9 @@ func portalRequest(ctx *core.Context, c *fsmpb.PortalRequest) (*fsmpb.Result, er
 	if err != nil {
 		return nil, err
 	}
+	if isSentAgain(ctx, request) {
+		return core.OK(), nil
+	}
 	if err := findRoomFor(ctx, request); err != nil {
 		return nil, err
 	}
@@ -127,10 +130,27 @@ func portalConfirm(ctx *core.Context, c *fsmpb.PortalConfirm) (*fsmpb.Result, er
 	next := *old
 	next.State = registry.RequestWaiting
 	next.EndsAt = ctx.Tx().LeaderNow().Add(registry.PaymentTime)
-	requestForApplication(ctx, &next)
+	hasRequest := false
+	if earlier := repeatedApplication(ctx, old); earlier != nil {
+		// The earlier application takes the new one's content, so that all their references stay with one application.
+		ctx.Tx().DeletePortalRequest(old)
+		old = earlier
+		next.ID = earlier.ID
+		next.CreatedAt = earlier.CreatedAt
+		hasRequest = next.Years == earlier.Years && next.PriceMinor == earlier.PriceMinor && next.Currency == earlier.Currency
+	}
+	if hasRequest {
+		next.Payment = old.Payment
+	} else {
+		requestForApplication(ctx, &next)
+	}
 	ctx.Tx().PutPortalRequest(old, &next)
 	tellOfRequest(ctx, &next, registry.NoticeApplied)
-	return core.OK(), nil
+	result := core.OK()
+	if ctx.Has(registry.LevelOneOrder) {
+		result.PaymentRequest = next.Payment
+	}
+	return result, nil
 }
 
 // portalWithdraw deletes a handover or a request for erasure, for the contact who made it.

@@ -58,6 +58,7 @@ func Subject() core.Subject {
 			RegistrarChanging: requireDirectSalesClosed,
 			DomainChanged:     onDomainChanged,
 			ContactWritten:    linkContact,
+			ContactChanged:    tellAtNewAddress,
 			LevelRaised:       onLevelRaised,
 			ReviewEnded:       endReview,
 			OfferEnded:        tellOfVoidOffer,

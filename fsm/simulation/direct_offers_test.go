@@ -167,7 +167,7 @@ func (b *books) lapsedAfterWaiting(e *event, d *registry.Domain) {
 			case i.ROID != d.ROID && i.Want != registry.WantUnknown:
 				free = registry.Sum(free, -i.GrossMinor)
 			case i.ROID == d.ROID && i.Operation == registry.OperationRenew && i.ExpiresAt.Equal(d.ExpiresAt) && p.EndsAt.IsZero():
-				price, wasTried = i.GrossMinor, i.DaysWaited == 14 && i.Want != registry.WantUnknown
+				price, wasTried = i.GrossMinor, i.DaysWaited >= 14 && i.Want != registry.WantUnknown
 				isWarned = !p.AskedAt.AddDate(0, 0, 7).After(e.is.now) || allowed("fifth new amount", i.Warnings == 4)
 			}
 		}

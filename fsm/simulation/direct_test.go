@@ -33,6 +33,20 @@ func directGenerators() []generator {
 			c := g.loggedIn()
 			return &fsmpb.PortalRenew{Request: g.renewalFor(c.ID), Session: sessionOf(c), Language: "de"}
 		}},
+		{"billing_cancel", directFeature, 1, byStaff(0), func(g *dice) proto.Message {
+			p, _ := g.somePayment()
+			if p == nil {
+				return nil
+			}
+			return &fsmpb.BillingCancel{PaymentRequest: p.Reference}
+		}},
+		{"portal_cancel", directFeature, 1, byCluster(), func(g *dice) proto.Message {
+			p, _ := g.somePayment()
+			if p == nil {
+				return nil
+			}
+			return &fsmpb.PortalCancel{PaymentRequest: p.Reference, Session: sessionOf(g.loggedIn())}
+		}},
 		{"billing_book", directFeature, 8, finance, (*dice).customerBooking},
 		{"billing_import", directFeature, 3, finance, (*dice).customerStatement},
 		{"billing_decide", directFeature, 2, finance, (*dice).customerDecision},

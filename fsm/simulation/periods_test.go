@@ -24,7 +24,9 @@ func (k periodKind) String() string { return [...]string{"answer", "renew", "res
 
 // period is what is left of such a time.
 type period struct {
-	runs bool
+	// hasMetWaitingMoney is set once a payment has waited for staff during it.
+	hasMetWaitingMoney bool
+	runs               bool
 	// left goes down whenever the registrar can act, most only while nothing pauses the period.
 	// They differ for the time to renew, since a locked name can be renewed.
 	left, most time.Duration
@@ -149,6 +151,9 @@ func (b *books) follow(e *event, t *touch, kind periodKind, runs, hasRunOut bool
 
 // noteRequests counts the time by which a period is overdue from when the holder was last asked to pay.
 func (p *period) noteRequests(e *event, d *registry.Domain) {
+	if e.tx.FeatureLevel() >= registry.LevelMoneyKeepsName && e.tx.CountWaitingPayments() > 0 {
+		p.hasMetWaitingMoney = true
+	}
 	for _, request := range e.tx.PaymentRequests(store.PastRequestsFor(d.ROID), math.MaxInt) {
 		if request.AskedAt.After(p.askedAt) {
 			p.askedAt, p.most = request.AskedAt, max(p.most, request.AskedAt.Sub(e.was.now))
@@ -157,7 +162,11 @@ func (p *period) noteRequests(e *event, d *registry.Domain) {
 }
 
 // waitsForBooks reports whether an overdue period is that of a name which its holder is asked to pay
-// for. It lasts two weeks longer.
+// for. It lasts two weeks longer, or half a year if a payment has waited for staff.
 func (p *period) waitsForBooks() bool {
-	return allowed("name waits for the books", !p.askedAt.IsZero() && p.most > -mostOverdue-14*day)
+	longest := 14 * day
+	if p.hasMetWaitingMoney {
+		longest = 180 * day
+	}
+	return allowed("name waits for the books", !p.askedAt.IsZero() && p.most > -mostOverdue-longest)
 }

@@ -3,20 +3,23 @@ package mail
 import (
 	"cmp"
 	"slices"
+	"time"
 
+	"cadastre/fsm/house"
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
 )
 
-// findHeldNames returns an occasion for each bookkeeper if the first of the held names is about to
-// stop waiting. The occasion's key is the day on which that would happen.
+// findHeldNames returns an occasion for each bookkeeper if staff should soon act on the first of the
+// held names. The occasion's key is the day by which they should.
 func findHeldNames(_ *Sender, tx *store.ReadTx) (found []occasion) {
 	var first string
 	tx.EachPaymentRequest(store.HeldRequests, func(p *registry.PaymentRequest) bool {
-		for _, h := range invoice.HeldNamesOf(tx, p) {
-			if !h.IsPaid || invoice.IsUrgent(tx, h.Until) { // a refused renewal can be listed long before its deadline
-				first = min(cmp.Or(first, h.Until), h.Until)
+		for _, w := range house.WaitsOf(tx, p) {
+			day := tx.Calendar().Day(w.ActBy).Format(time.DateOnly)
+			if w.Refusal == 0 || invoice.IsUrgent(tx, day) { // a refused renewal can be listed long before its deadline
+				first = min(cmp.Or(first, day), day)
 			}
 		}
 		return first == ""

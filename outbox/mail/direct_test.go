@@ -158,7 +158,6 @@ func TestDirectCustomersWrongAddressSeesNothing(t *testing.T) {
 	w.wantNotices("contact:jane", "payment failed 5")
 	wantOnSite(false)
 	w.must(`reg-a "contact_update": {"id": "jane", "email": "jane@mail.test"}`)
-	w.must(`operator "mail_decide": {"recipient": "contact:jane"}`)
 	has(t, w.mails(0, 1)[0], "jane@mail.test", "Please pay 12.10 EUR")
 	wantOnSite(true)
 }

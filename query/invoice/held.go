@@ -98,8 +98,8 @@ func (h UnpaidName) Sentence() string {
 // told of the name. With this value, a weekly import of the bank statements causes hardly any mail.
 const heldNoticeDays = 6
 
-// IsUrgent reports whether it is time to tell staff of a held name that waits until the given day
-// (YYYY-MM-DD).
+// IsUrgent reports whether it is time to tell staff of a held name whose wait they should end by
+// the given day (YYYY-MM-DD).
 func IsUrgent(tx *store.ReadTx, until string) bool {
 	return until <= tx.Calendar().Day(tx.Now()).AddDate(0, 0, heldNoticeDays).Format(time.DateOnly)
 }
@@ -127,7 +127,7 @@ func NeglectedNames(tx *store.ReadTx) map[string]int {
 	isUntold := len(held) > 0 && len(MailedBookkeepers(tx)) == 0
 	for _, p := range held {
 		for _, w := range house.WaitsOf(tx, p) {
-			isUrgent := IsUrgent(tx, tx.Calendar().Day(w.Until).Format(time.DateOnly))
+			isUrgent := IsUrgent(tx, tx.Calendar().Day(w.ActBy).Format(time.DateOnly))
 			switch {
 			case !w.IsOverdue && (!isUntold || !isUrgent):
 			case w.Refusal != 0:

@@ -39,6 +39,7 @@ type PaymentRequest struct {
 	Payments    []RequestPayment `json:"payments"`
 	Invoices    []Invoice        `json:"invoices"`
 	Held        []UnpaidName     `json:"held,omitempty" doc:"Its names that wait for staff: they have outlasted their deadline, or are paid and refused."`
+	CanCancel   bool             `json:"cancellable,omitempty" doc:"It is an unpaid order, which staff or the customer can cancel."`
 }
 
 // RequestItem is a registry.PaymentItem as the command line and the API show it.
@@ -51,6 +52,7 @@ type RequestItem struct {
 	State     string `json:"state" enum:"open,review,done,void"`
 	Refusal   string `json:"refusal,omitempty" doc:"Why the rules refused it although it was paid."`
 	Waived    string `json:"waived,omitempty" doc:"What staff have taken off the price."`
+	Withdrawn string `json:"withdrawn,omitempty" enum:"replaced,cancelled" doc:"Why it is void. A payment of its price still buys one that a later order has replaced."`
 }
 
 // RequestPayment is money that came or went with the reference of a request.
@@ -119,6 +121,7 @@ func RequestOf(tx *store.ReadTx, p *registry.PaymentRequest) PaymentRequest {
 	}
 	if r.State == RequestUnpaid {
 		r.PayBy = calendar.Day(bill.PayBy).Format(time.DateOnly)
+		r.CanCancel = house.CanCancel(tx, p)
 	}
 	for _, item := range p.Items {
 		if item.State == registry.ItemOpen && !slices.Contains(bill.Items, item) {
@@ -127,6 +130,9 @@ func RequestOf(tx *store.ReadTx, p *registry.PaymentRequest) PaymentRequest {
 		shown := RequestItem{Operation: string(item.Operation), Name: string(item.Name), Years: item.Years, Price: amount(item.GrossMinor), State: string(item.State)}
 		if item.Refusal != 0 {
 			shown.Refusal = item.Refusal.Error()
+		}
+		if item.State == registry.ItemVoid {
+			shown.Withdrawn = string(item.Withdrawal)
 		}
 		if item.FeeMinor != 0 {
 			shown.Fee = amount(item.FeeMinor)
@@ -207,6 +213,11 @@ func (r *PaymentRequest) Waiver(amount string) (*fsmpb.Command, error) {
 	}
 	waive := &fsmpb.BillingWaive{PaymentRequest: r.Reference, AmountMinor: minor}
 	return &fsmpb.Command{Body: &fsmpb.Command_BillingWaive{BillingWaive: waive}}, nil
+}
+
+// Cancellation returns the command that cancels the order with a reference, as people type it.
+func Cancellation(reference string) *fsmpb.Command {
+	return &fsmpb.Command{Body: &fsmpb.Command_BillingCancel{BillingCancel: &fsmpb.BillingCancel{PaymentRequest: TypedPayer(reference)}}}
 }
 
 // TypedPayer returns text in the stored form if it is the reference of a payment request, however

@@ -74,6 +74,18 @@ func (v SiteCustomer) MayRenew(d *registry.Domain) bool {
 // Bill returns what one of the customer's requests asks for.
 func (v SiteCustomer) Bill(p *registry.PaymentRequest) *Bill { return BillOf(v.tx, p) }
 
+// CanCancel reports whether one of the customer's requests is an order that they can cancel.
+func (v SiteCustomer) CanCancel(p *registry.PaymentRequest) bool { return house.CanCancel(v.tx, p) }
+
+// OrderInPlaceOf returns the reference of the customer's order for all the names of a request that the
+// registry has made, or "".
+func (v SiteCustomer) OrderInPlaceOf(p *registry.PaymentRequest, b *Bill) string {
+	if order := house.OrderInPlaceOf(v.tx, p, b.Items); order != nil && b.Due.IsPositive() {
+		return order.Reference
+	}
+	return ""
+}
+
 // Invoices returns the invoices and credit notes of one of the customer's requests.
 func (v SiteCustomer) Invoices(p *registry.PaymentRequest) []*store.Invoice {
 	return v.tx.RequestInvoices(p.Reference)
@@ -107,8 +119,8 @@ func (v SiteCustomer) KeptUntil(c *registry.Contact, limit int) (until time.Time
 }
 
 // DueRenewals returns the renewals that are due soon among the first limit names of one of the
-// customer's contacts. It returns only as many as fit into one payment request, all in one
-// currency.
+// customer's contacts, and that no open request has. It returns only as many as fit into one
+// payment request, all in one currency.
 func (v SiteCustomer) DueRenewals(c *registry.Contact, limit int) (items []registry.PaymentItem, currency string) {
 	if !v.actsFor(c) {
 		return nil, ""
@@ -116,6 +128,9 @@ func (v SiteCustomer) DueRenewals(c *registry.Contact, limit int) (items []regis
 	for _, name := range v.tx.ContactUsers(c.ID, limit) {
 		d, found := v.tx.Domain(name)
 		if !found || d.Registrant.Key() != c.ID.Key() || d.Phase != registry.PhaseNone || !house.IsDueSoon(v.tx, d) || !house.IsOnPortal(v.tx, name) {
+			continue
+		}
+		if house.OpenRequestOf(v.tx, d) != nil {
 			continue
 		}
 		tld, _ := v.tx.TLD(d.TLD) // a name has its TLD

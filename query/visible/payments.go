@@ -9,6 +9,7 @@ import (
 	"cadastre/fsm/house"
 	"cadastre/query/invoice"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -95,4 +96,15 @@ func (v *View) CountWaitingPayments() int {
 		return 0
 	}
 	return v.tx.CountWaitingPayments()
+}
+
+// ReturnedPart returns what assigning a debit takes from a payer, and reports whether that is less than
+// all that is left of the debit.
+func (v *View) ReturnedPart(number uint64, payer string) (part money.Amount, isLimited bool) {
+	debit, found := v.tx.BankPayment(number)
+	if !found || !v.seesAllTLDs() {
+		return part, false
+	}
+	part, _ = billing.AssignedPart(v.tx, debit, registry.RegistrarID(payer)) // a refusal takes nothing
+	return part, part != debit.Rest()
 }

@@ -106,7 +106,7 @@ func (c customer) owes() amount { return c.debt() - min(0, c.money()) }
 type item struct {
 	Operation, Name, State string
 	Years                  int
-	Price                  amount
+	Price, Fee             amount
 }
 
 // repayable is the balance without the money that staff are told to keep.

@@ -207,6 +207,7 @@ func (s *story) auditNames() {
 		n.expires = d.ExpiresAt.Time
 		graceEnds := n.expires.Add(graceDays * day)
 		s.hold(n.expires.Year() == n.firstYear+years[text], "%s of %v expires in %d, and is paid until %d", text, n.holder, n.expires.Year(), n.firstYear+years[text])
+		s.auditWaitingMoney(text, n, d.isDeleted())
 		if d.isDeleted() && !n.isDeleted {
 			s.note("deletions", text, n.holder)
 			n.deletedOn = s.today()
@@ -218,7 +219,7 @@ func (s *story) auditNames() {
 			s.hold(spare < slices.Max(s.offered["renew"]), "%s is deleted while %v has %d", text, n.holder, spare)
 		}
 		n.isDeleted = d.isDeleted()
-		waitsSince := slices.MaxFunc([]time.Time{graceEnds, n.movedOn.Add(graceDays * day), n.holder.newAmountOn}, time.Time.Compare)
+		waitsSince := slices.MaxFunc([]time.Time{graceEnds, n.movedOn.Add(graceDays * day), n.holder.newAmountOn, n.moneyWaitedOn}, time.Time.Compare)
 		s.hold(n.isDeleted || !s.today().After(waitsSince.Add(longestWait)), "%s of %v is unpaid and still there", text, n.holder)
 	}
 }
@@ -261,6 +262,9 @@ func (s *story) auditWish(p *person, w *wish, i item, open []*request) (isOver b
 	isBooked := w.isBooked()
 	isDeleted := n != nil && n.isDeleted
 	hasMoneyBack := !p.lostMoneyOn.Before(w.readOn)
+	if isDeleted && isBooked && i.Operation == "renew" && !w.isUnquoted {
+		s.auditTimelyPayer(p, w, i, open)
+	}
 	if isDeleted && isBooked && n.lock != nil && isHeldAsPaid(s.heldNames(), i.Name) {
 		return false // it needs no excuse: auditReturn requires it back when the lock is lifted
 	}

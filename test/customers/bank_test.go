@@ -63,6 +63,8 @@ type entry struct {
 	together []*entry
 	// isUnclear is set until the payer of a mistyped reference has called.
 	isUnclear bool
+	// leftUntil is when the bookkeeper gets round to it, if she has put it aside.
+	leftUntil time.Time
 	// bookedOn is when it was first seen booked.
 	bookedOn time.Time
 	// mistake is set once the bookkeeper has assigned it to the wrong customer.

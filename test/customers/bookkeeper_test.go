@@ -64,7 +64,8 @@ func (s *story) readPayments() {
 		}
 		s.hold(len(found) == 1 && found[0].Amount == e.total() && found[0].Day.Equal(e.day),
 			"%s of %v over %d is listed as %v", e.id, e.person, e.total(), found)
-		if e.state == "imported" && found[0].State == "waiting" {
+		beginsToWait := e.state == "imported" && found[0].State == "waiting"
+		if beginsToWait {
 			s.note("waits: "+found[0].Doubt, e.id, e.person)
 		}
 		state := found[0].State
@@ -80,6 +81,9 @@ func (s *story) readPayments() {
 		}
 		e.state = state
 		s.readShares(e, found[0])
+		if beginsToWait {
+			s.putAside(e)
+		}
 		e.number = found[0].Number
 		e.bookedTo = found[0].Request
 		if e.isDone() && e.bookedTo != "" && len(e.together) == 1 { // auditAccount sees to the shares
@@ -111,7 +115,7 @@ func (s *story) decide() {
 	for _, e := range s.bank.entries {
 		e.isUnclear = e.isUnclear && !s.callsAbout(e)
 		switch {
-		case e.state != "waiting" || e.isUnclear:
+		case e.state != "waiting" || e.isUnclear || s.today().Before(e.leftUntil):
 		case e.kind == "return" && e.returns.state == "misassigned": // that is taken back first
 		case e.kind == "payout" || e.kind == "fee":
 			s.decideOnPayment(e, "dismiss", object{"reason": "booked by hand"})

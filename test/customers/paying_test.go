@@ -280,7 +280,7 @@ func (s *story) payInHerWay(e *entry, way string) bool {
 		e.text = old
 		return slices.EqualFunc(s.requests[old].Items, r.Items, func(a, b item) bool { return a.Name == b.Name }) && s.orderedAt(r).IsZero()
 	case way == "mistyped":
-		e.text = e.text[:len(e.text)-1]
+		e.text = s.mistyped(e.text)
 		e.isUnclear = true
 	case hasOneReference(way):
 		e.text = e.request
@@ -320,6 +320,7 @@ func (s *story) followUp(e *entry, way string) {
 		s.later(s.days(2, 40), func() {
 			e.person.wishes = slices.DeleteFunc(e.person.wishes, func(w *wish) bool { return w.payment == e })
 			e.isUnclear = false // the bank has told whose it was
+			e.leftUntil = time.Time{}
 			s.addEntry(&entry{kind: "return", account: e.account, person: e.person, amount: -e.amount, text: e.text, returns: e})
 		})
 	}

@@ -61,6 +61,8 @@ type name struct {
 	lock      *lock
 	// movedOn is when its holder last changed, or a transfer was requested.
 	movedOn time.Time
+	// moneyWaitedOn is the last day on which a payment that may be for it waited for staff.
+	moneyWaitedOn time.Time
 	// isLost is set if it was registered after the backup.
 	isLost bool
 }

@@ -33,6 +33,7 @@ var (
 		"CSV files of the main account", "empty CSV files of the old account", "files that found their account", "files refused without their account",
 		"wrong assignments", "debts left", "debts cancelled", "sums with one reference", "restores paid without their reference",
 		"lost sales repeated", "names given up", "waits: " + surplusDoubt, "surpluses that paid the other requests", "fees that were asked for",
+		"payments left for months", "names kept while their money waits",
 	}
 )
 
@@ -154,7 +155,7 @@ func newStory(t *testing.T, program string, seed uint64) *story {
 	for n := range 12 {
 		s.people = append(s.people, s.newPerson(n))
 	}
-	s.people[agencyClients].ways = []string{"mistyped", "old account"}
+	s.people[agencyClients].ways = []string{"mistyped", "mistyped", "old account"}
 	s.people[agencyClients+1].ways = []string{"one reference"}
 	s.people[agencyClients+2].ways = []string{"all with one reference"}
 	s.people[agencyClients+2].givesUpPercent = 30

@@ -30,6 +30,7 @@ func NewBillingCommand(a *cli.App) *cobra.Command {
 		newFeeCommand(a, flags), newCreditCommand(a, flags), newReverseCommand(a, flags),
 		newImportCommand(a, flags), newPaymentsCommand(a, flags), newAssignCommand(a, flags), newDismissCommand(a, flags), newRevenueCommand(a, flags),
 		newDivideCommand(a, flags), newUnassignCommand(a, flags), newWaiveCommand(a, flags), newReleaseCommand(a, flags),
+		newCancelCommand(a, flags),
 		newRequestsCommand(a, flags), newRequestCommand(a, flags), newPayCommand(a, flags), newRepayCommand(a, flags),
 		newCustomerCommand(a, flags), newJoinCommand(a, flags), newYearCommand(a, flags),
 		newStatusCommand(a, flags), newCloseCommand(a, flags), newExportCommand(a, flags),

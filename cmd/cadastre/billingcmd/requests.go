@@ -81,7 +81,8 @@ func printRequest(ctx context.Context, a *cli.App, client *cli.Client, reference
 	}
 	rows := [][]string{{"WHAT", "WHICH", "AMOUNT", "DETAILS"}}
 	for _, i := range r.Items {
-		rows = append(rows, []string{i.Operation, i.Name, i.Price, strings.TrimSuffix(fmt.Sprintf("%dy, %s: %s", i.Years, i.State, i.Refusal), ": ")})
+		why := cmp.Or(i.Withdrawn, i.Refusal)
+		rows = append(rows, []string{i.Operation, i.Name, i.Price, strings.TrimSuffix(fmt.Sprintf("%dy, %s: %s", i.Years, i.State, why), ": ")})
 	}
 	for _, p := range r.Payments {
 		rows = append(rows, []string{"payment", fmt.Sprint("row ", p.Row), p.Amount, p.Day + " " + p.Reference})
@@ -99,7 +100,8 @@ func newRequestCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Short: "Ask a direct customer to pay for a renewal, a restore or a new name",
 		Long: `Makes one payment request for names of one registrant, and mails it. A name that is deleted is restored when it is paid.
 With --registrant, the names are free ones, and are registered when they are paid.
-If the same request is open already, it keeps its reference. This needs the role support.`,
+If the same request is open already, it keeps its reference. Any other unpaid order of the customer for these names is replaced.
+This needs the role support.`,
 		Example: "  cadastre billing request mueller.example --years 2",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -121,6 +123,30 @@ If the same request is open already, it keeps its reference. This needs the role
 	}
 	cmd.Flags().Uint32Var(&request.Years, "years", 0, "years to pay for (default: the TLD's shortest period)")
 	cmd.Flags().StringVar(&request.Registrant, "registrant", "", "contact of the house registrar for whom the names are to be registered")
+	return cmd
+}
+
+func newCancelCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var reason string
+	cmd := &cobra.Command{
+		Use:   "cancel REFERENCE",
+		Short: "Cancel an unpaid order of a direct customer",
+		Long: `Ends a payment request that staff or the customer have asked for. What was paid towards it stays the customer's credit.
+A request that the registry has made because a name is due cannot be cancelled. This needs the role support.`,
+		Example: "  cadastre billing cancel RF112762441082704374 --reason 'The name was mistyped'",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			command := invoice.Cancellation(args[0])
+			command.Reason = reason
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				if _, err := client.Commit(ctx, command); err != nil {
+					return err
+				}
+				return printRequest(ctx, a, client, args[0])
+			})
+		},
+	}
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the audit log; put no customer's name here")
 	return cmd
 }
 
