@@ -104,7 +104,7 @@ func TestRedemptionWaitsForTheRegistrar(t *testing.T) {
 				_, drops := policy.DropOf(tx, tld, "kept.example")
 				want(s, "is on the drop list", drops, false)
 			})
-			s.do(end)
+			s.do("%s", end)
 			s.tickAll()
 			lastDay := s.now.Add(days(7))
 			if way == "return" { // the next daily look finds that
