@@ -37,9 +37,6 @@ type LeftBehind struct {
 	Misfit error
 }
 
-// String says what the level has.
-func (l LeftBehind) String() string { return l.HasOld(l.Keys) }
-
 // HasOld says that the level has the old values of some of its Keys.
 func (l LeftBehind) HasOld(keys []string) string {
 	return fmt.Sprintf("%s has the old value of %s", l.Present.Name, strings.Join(keys, ", "))

@@ -42,8 +42,12 @@ func TestAChangeLeavesBehindTheLevelsWithTheOldValue(t *testing.T) {
 	left := change(map[string]string{"renew_price": "12.00"}, servers("192.0.2.1", "ns.new.test"))
 	const want = "[co.xx has the old value of renew_price, apex_servers ltd.co.xx has the old value of renew_price, apex_servers " +
 		"org.xx has the old value of apex_servers]"
-	if fmt.Sprint(left) != want {
-		t.Fatalf("left behind: %v", left)
+	var said []string
+	for _, level := range left {
+		said = append(said, level.HasOld(level.Keys))
+	}
+	if fmt.Sprint(said) != want {
+		t.Fatalf("left behind: %v", said)
 	}
 	wanted := org.Policy
 	wanted.ApexServers = []registry.ApexServer{{Name: "a.nic.xx"}, {Name: "ns.new.test"}}
