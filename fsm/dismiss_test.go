@@ -3,6 +3,7 @@ package fsm_test
 import (
 	"encoding/base64"
 	"fmt"
+	"strings"
 	"testing"
 
 	"cadastre/registry"
@@ -39,9 +40,10 @@ func siteWorld(t *testing.T) *world {
 	return w
 }
 
+// applicationLine applies for a name of its own, since an equal form that is sent again makes no second application.
 func applicationLine(id, address string) string {
-	return fmt.Sprintf(`system portal_request {"id": %q, "kind": "application", "language": "en", "name": "wish.example", "address": %q,
-		"holder": {"postal": {"type": "int", "name": "Jane", "city": "Bern", "country_code": "CH"}}}`, id, address)
+	return fmt.Sprintf(`system portal_request {"id": %q, "kind": "application", "language": "en", "name": "wish-%s.example", "address": %q,
+		"holder": {"postal": {"type": "int", "name": "Jane", "city": "Bern", "country_code": "CH"}}}`, id, strings.ToLower(id), address)
 }
 
 func TestManyApplicationsAreDismissed(t *testing.T) {
