@@ -177,8 +177,16 @@ func TakenBack(tx *store.ReadTx, currency string) (number uint64) {
 	return number
 }
 
-// WaitingFor returns the waiting payments that quote the domain name or a request of the customer. A reference
-// with one slip counts as quoted.
+// ReferencesOf returns the references that a waiting payment quotes. A reference with one slip counts as quoted.
+func ReferencesOf(tx *store.ReadTx, p *store.BankPayment) []string {
+	references := append([]string{p.Request}, p.Quoted...)
+	if tx.FeatureLevel() < registry.LevelMoneyKeepsName {
+		return references
+	}
+	return append(references, NearReferences(p)...)
+}
+
+// WaitingFor returns the waiting payments that quote the domain name or a request of the customer.
 func WaitingFor(tx *store.ReadTx, customer uint64, name registry.DomainName) (payments []*store.BankPayment) {
 	// Banks change capitals, drop dots and break lines.
 	separators := strings.NewReplacer(" ", "", ".", "", "-", "")
@@ -186,12 +194,10 @@ func WaitingFor(tx *store.ReadTx, customer uint64, name registry.DomainName) (pa
 	asciiName := plain(string(name))
 	unicodeName := plain(idn.Display(string(name)))
 	isTheirs := func(reference string) bool { return isRequestOf(tx, reference, customer, name) }
-	countsSlips := tx.FeatureLevel() >= registry.LevelMoneyKeepsName
 	tx.BankPaymentsAfter(0, true, func(p *store.BankPayment) bool {
 		text := plain(p.Text)
 		quotesName := strings.Contains(text, asciiName) || strings.Contains(text, unicodeName)
-		quotesRequest := isTheirs(p.Request) || slices.ContainsFunc(p.Quoted, isTheirs)
-		if quotesName || quotesRequest || (countsSlips && slices.ContainsFunc(NearReferences(p), isTheirs)) {
+		if quotesName || slices.ContainsFunc(ReferencesOf(tx, p), isTheirs) {
 			payments = append(payments, p)
 		}
 		return true

@@ -141,6 +141,7 @@ func markWanted(
 	references := append([]string{paid.Reference}, quoted.References...)
 	bankDay := bankDayOf(ctx.Read(), payment)
 	isExact := isExactAtLevel10(ctx, amount, references, bankDay)
+	isOpenSum := isSumOfOpenRequests(ctx.Read(), paid, asBankPayment(ctx.Read(), payment, quoted))
 
 	var requests []*registry.PaymentRequest
 	var wanted []*line
@@ -171,7 +172,9 @@ func markWanted(
 		if !found || !shareAccount(old, paid) {
 			continue
 		}
-		reopenOrder(ctx, old, payment)
+		if !isOpenSum || isPastLapse(old, ctx.Now()) {
+			reopenOrder(ctx, old, payment)
+		}
 		eachPresentItem(ctx, old, bankDay, collect)
 	}
 

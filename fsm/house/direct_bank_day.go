@@ -280,7 +280,7 @@ func reopenOrder(ctx *core.Context, p *registry.PaymentRequest, payment *store.L
 // the bank had the payment on 11 March, the name is registered. If the bank had it on 12 March, the name stays free.
 func reopenedItems(tx *store.ReadTx, p *registry.PaymentRequest, amount money.Amount, day, now time.Time) []registry.PaymentItem {
 	mayReopen := slices.ContainsFunc(p.Items, isReplaced)
-	if hasLapsed := !p.EndsAt.IsZero() && !lapseOf(p).After(now); hasLapsed {
+	if isPastLapse(p, now) {
 		mayReopen = wasInTimeForOrder(tx, p, day)
 	}
 	if tx.FeatureLevel() < registry.LevelBankDay || !mayReopen {
@@ -298,6 +298,11 @@ func reopenedItems(tx *store.ReadTx, p *registry.PaymentRequest, amount money.Am
 		return nil
 	}
 	return items
+}
+
+// isPastLapse reports whether a request has a last day of its own, and has since had its time to wait for the books.
+func isPastLapse(p *registry.PaymentRequest, now time.Time) bool {
+	return !p.EndsAt.IsZero() && !lapseOf(p).After(now)
 }
 
 // wasInTimeForOrder reports whether a request has a last day of its own, and the given day is no later.
@@ -383,12 +388,16 @@ func awaitsRivalsPayment(tx *store.ReadTx, p *registry.PaymentRequest, item *reg
 			if !found || rival.CustomerNumber == p.CustomerNumber || waiting.Rest().Less(money.Of(rival.AskedMinor)) {
 				return false
 			}
+			reopened := reopenedItems(tx, rival, waiting.Rest(), waiting.Day, tx.Now())
+			if reopened != nil && tx.FeatureLevel() >= registry.LevelOneOrder {
+				rival.Items = reopened
+			}
 			return slices.ContainsFunc(rival.Items, func(i registry.PaymentItem) bool {
 				return i.Name == item.Name && isForSale(tx, rival, &i)
 			})
 		}
 		isEarlier := waiting.Day.Before(cmp.Or(item.PaidOn, tx.Now()))
-		awaits = isEarlier && (paysRival(waiting.Request) || slices.ContainsFunc(waiting.Quoted, paysRival))
+		awaits = isEarlier && slices.ContainsFunc(billing.ReferencesOf(tx, waiting), paysRival)
 		return !awaits
 	})
 	return awaits

@@ -274,3 +274,34 @@ func TestCreditRenewsANameWhenItExpires(t *testing.T) {
 	s.goTo("2027-01-10")
 	s.wantName("one", "2028")
 }
+
+func TestLaterPayerWaitsForARivalsMistypedOrReplacedReference(t *testing.T) {
+	for _, c := range []struct{ isMistyped, isReplaced bool }{{true, false}, {false, true}, {true, true}} {
+		t.Run(fmt.Sprintf("%+v", c), func(t *testing.T) {
+			s := newShop(t)
+			first := s.applies("AAAAAAAAAA", "new")
+			second := s.appliesAs("BBBBBBBBBB", "new", "rival@mail.test", "Rival")
+			other := s.applies("CCCCCCCCCC", "other")
+			payment := arrived("2026-01-12", 4800, first, other)
+			if c.isMistyped {
+				payment = arrived("2026-01-12", 2420)
+				payment.Text = first[:9] + first[10:]
+			}
+			if c.isReplaced {
+				s.changePolicy(func(p *registry.TLDPolicy) { p.DirectCreatePriceMinor = 3000 })
+				s.applies("DDDDDDDDDD", "new")
+			}
+			s.waitUntil("2026-01-19")
+			s.imports(payment, arrived("2026-01-15", 2420, second))
+			s.wantName("new", "free")
+			if c.isMistyped {
+				logtest.Check(t, s.decides(`"registrar": %q`, first))
+			} else {
+				logtest.Check(t, s.decides(twoShares, first, 2420, other, 2380))
+			}
+			s.waitUntil("2026-01-20")
+			s.wantRequest(first, "done due 0.00 left 0.00, 20.00+4.20")
+			s.wantMoney(second, "24.20 0.00")
+		})
+	}
+}

@@ -70,6 +70,7 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 	paid := s.affordable(d.Name)
 	p := cmp.Or(firstStanding(open), open[0])
 	item := itemFor(p, d.Name)
+	lastDay := cmp.Or(item.LastDay, Deadline(d))
 	switch {
 	case paid != nil && paid.Refusal == 0:
 		return func() {
@@ -92,12 +93,15 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 		}
 	case warnedUntil(p, item).After(ctx.Now()):
 		return func() {
+			warning := delay{until: p.AskedAt.Add(warningTime)}
+			if waitOf(tx, p, d, lastDay, paid).IsCovered { // a new last day needs new statements, but this payment is the same
+				warning.daysWaited = item.DaysWaited
+			}
 			item.Warnings++
-			putOff(ctx, p, d, delay{until: p.AskedAt.Add(warningTime)})
+			putOff(ctx, p, d, warning)
 		}
 	}
 
-	lastDay := cmp.Or(item.LastDay, Deadline(d))
 	wait := waitOf(tx, p, d, lastDay, paid)
 	hasWaitedEnough := item.DaysWaited >= wait.mostDays() && !wait.IsFinal
 	if hasWaitedEnough || !wait.HasReason() {
@@ -136,8 +140,8 @@ func countLateHolders(tx *store.ReadTx, d *registry.Domain, item *registry.Payme
 type delay struct {
 	// until is the new deadline.
 	until time.Time
-	// lastDay is the last day for payment, and daysWaited is how long the name has waited for the books since.
-	// Both are zero if the delay gives the customer more time to pay.
+	// lastDay is the last day for payment, or zero if the delay gives the customer more time to pay. daysWaited is
+	// how much of its wait for the books the name has used up.
 	lastDay    time.Time
 	daysWaited uint32
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"cadastre/fsm/billing"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -167,11 +168,16 @@ func requireUnpaidOrder(tx *store.ReadTx, p *registry.PaymentRequest) error {
 			"a customer who does not want them need not pay it")
 	}
 	standing := StandingOf(tx, p)
+	hasWaitingPayment := func(item registry.PaymentItem) bool {
+		return len(billing.WaitingFor(tx, p.CustomerNumber, item.Name)) > 0
+	}
 	switch {
 	case len(standing.Items) == 0:
 		return refuse("the order has nothing left to cancel")
 	case standing.IsCovered() || slices.ContainsFunc(standing.Items, func(item registry.PaymentItem) bool { return !canWithdraw(item) }):
 		return refuse("the order is paid, or waits for books that may have its payment")
+	case slices.ContainsFunc(standing.Items, hasWaitingPayment):
+		return refuse("a payment that may be for the order waits for staff, who have to decide on it first")
 	default:
 		return nil
 	}

@@ -158,3 +158,71 @@ func TestCorrectedAddressGetsTheUnpaidRequestsAgain(t *testing.T) {
 		t.Errorf("the new address gets %v, want %s", mailed, unpaid)
 	}
 }
+
+func TestOrderIsNotCancelledWhileItsPaymentWaits(t *testing.T) {
+	s := newShop(t)
+	order := s.applies("AAAAAAAAAA", "new")
+	payment := arrived("2026-01-10", 2420)
+	payment.Text = order[:9] + order[10:]
+	s.imports(payment)
+	s.wantIn(fmt.Sprint(s.staff("billing_cancel", cancellation, order)), "waits for staff")
+	logtest.Check(t, s.decides(`"dismiss": true`))
+	logtest.Check(t, s.staff("billing_cancel", cancellation, order))
+}
+
+func TestSumOfTheOpenRequestsLeavesAnOrderReplaced(t *testing.T) {
+	for name, c := range map[string]struct {
+		first, holder string
+		minor         int64
+		one, two      string
+	}{
+		"a part of a renewal":      {`"one.example", "two.example"`, "", 4 * 1210, "2030", "2028"},
+		"a whole renewal":          {`"one.example"`, "", 3 * 1210, "2030", "2027"},
+		"a part of a registration": {`"one.example", "two.example"`, "jane", 4 * 2420, "2029", "2027"},
+		"a whole registration":     {`"one.example"`, "jane", 3 * 2420, "2029", "free"},
+	} {
+		for way, pays := range map[string]func(s shop, reference string){
+			" by bank": func(s shop, reference string) { s.pays(c.minor, reference) },
+			" by card": func(s shop, reference string) { s.paidOn("2026-01-10", c.minor, reference) },
+		} {
+			t.Run(name+way, func(t *testing.T) {
+				s := newShop(t)
+				if c.holder == "" {
+					s.registers("one", 1)
+					s.registers("two", 1)
+				}
+				first := s.orders(fmt.Sprintf(`"names": [%s], "registrant": %q`, c.first, c.holder))
+				s.orders(fmt.Sprintf(`"names": ["one.example"], "registrant": %q, "years": 3`, c.holder))
+				pays(s, first)
+				s.wantName("one", c.one)
+				s.wantName("two", c.two)
+				s.wantMoney(first, "0.00 0.00")
+			})
+		}
+	}
+}
+
+func TestReplacedAmountComesBeforeAnEqualSum(t *testing.T) {
+	s := newShop(t, "one", "two")
+	first := s.orders(`"names": ["one.example"], "years": 2`)
+	s.asks("one")
+	s.asks("two")
+	s.pays(2420, first)
+	s.wantName("one", "2029")
+	s.wantName("two", "2027")
+}
+
+// Anybody can type an address, but only its owner gets the link.
+func TestUnconfirmedApplicationReplacesNothing(t *testing.T) {
+	s := newShop(t)
+	order := s.applies("AAAAAAAAAA", "new")
+	s.Do("system", "portal_request", `"id": "BBBBBBBBBB", "kind": "application", "name": "new.example", "language": "en", "years": 3,
+		"address": "new@mail.test", "holder": {"postal": {"type": "loc", "name": "Ann", "city": "Basel", "country_code": "CH"}}`)
+	s.settle()
+	s.wantOpen(order)
+	s.View(func(tx *store.ReadTx) {
+		if r, _ := tx.PortalRequest("AAAAAAAAAA"); r.Payment != order || r.Years != 1 || r.Holder.Postal.City != "Bern" {
+			t.Errorf("the application has become %+v", r)
+		}
+	})
+}

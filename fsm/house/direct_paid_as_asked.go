@@ -16,7 +16,7 @@ import (
 //
 // For example, a credit of 5.00 lowers a request to 7.10, which the bank has on 20 January. Staff book them on
 // 20 February, when the name is deleted and the credit has bought something else. The restore costs 12.10, of which
-// 5.00 are due.
+// 5.00 are due. Had the credit gone more than warningTime before 20 January, 7.10 would have been only a part payment.
 
 // noteLeastAsked records in the open renewals of a request that it asks for an amount. The caller writes the request.
 func noteLeastAsked(ctx *core.Context, p *registry.PaymentRequest, due money.Amount) {
@@ -31,18 +31,50 @@ func noteLeastAsked(ctx *core.Context, p *registry.PaymentRequest, due money.Amo
 	}
 }
 
-// leastPrice returns the least money that the customer can have been told would pay for an item.
-func leastPrice(item *registry.PaymentItem) money.Amount {
+// creditCountedOn returns the most credit that a payment of the given day can have counted on. That is the most that
+// the account of a request has had since warningTime before that day.
+func creditCountedOn(tx *store.ReadTx, p *registry.PaymentRequest, day time.Time) money.Amount {
+	credit := tx.MoneyOf(p).Credit
+	most := credit.AtLeastZero()
+	for _, row := range creditRowsSince(tx, p, day.Add(-warningTime)) {
+		if row.To == store.CreditAccount(p.CustomerNumber) {
+			credit = credit.Minus(row.Amount)
+		} else {
+			credit = credit.Plus(row.Amount)
+		}
+		most = money.Max(most, credit)
+	}
+	return most
+}
+
+// leastAskedWith returns the least that a request can have asked for while an item was open and the customer had no
+// more than the given credit. It returns zero if that is not known.
+func leastAskedWith(p *registry.PaymentRequest, item *registry.PaymentItem, credit money.Amount) money.Amount {
+	least := money.Of(item.LeastAskedMinor)
+	var price money.Amount
+	for _, other := range p.Items {
+		otherLeast := money.Of(other.LeastAskedMinor)
+		wasAskedTogether := otherLeast.IsPositive() && !least.Less(otherLeast)
+		if wasAskedTogether && other.State != registry.ItemDone {
+			price = price.Plus(money.Of(other.GrossMinor))
+		}
+	}
+	return money.Max(least, price.Minus(credit))
+}
+
+// leastPriceOn returns the least money that the customer can have expected to pay for an item on the given day.
+func leastPriceOn(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.PaymentItem, day time.Time) money.Amount {
 	price := money.Of(item.GrossMinor)
-	return money.Min(price, cmp.Or(money.Of(item.LeastAskedMinor), price))
+	return money.Min(price, cmp.Or(leastAskedWith(p, item, creditCountedOn(tx, p, day)), price))
 }
 
 // notePaidAsAsked records the bank's day in the renewals whose requests a payment pays. The lines are those that the
 // payment is for, and a restore stands for the renewal that it replaces. The money counts for only one request.
 func notePaidAsAsked(ctx *core.Context, lines []*line, amount money.Amount, day time.Time) {
-	if !ctx.Has(registry.LevelPaidAsAsked) {
+	if len(lines) == 0 || !ctx.Has(registry.LevelPaidAsAsked) {
 		return
 	}
+	credit := creditCountedOn(ctx.Read(), lines[0].request, day)
 	isPaid := map[string]bool{}
 	for _, l := range lines {
 		references := []string{l.request.Reference}
@@ -57,26 +89,23 @@ func notePaidAsAsked(ctx *core.Context, lines []*line, amount money.Amount, day 
 			if isPaid[reference] {
 				break
 			}
-			if item := itemFor(p, l.Name); hasAskedAtMost(item, amount) {
-				markPaidOn(p, amount, day)
+			if asked := leastAskedWith(p, itemFor(p, l.Name), credit); isPaidWith(asked, amount) {
+				markPaidOn(p, amount, credit, day)
 				ctx.Tx().PutPaymentRequest(p)
 				isPaid[reference] = true
-				amount = amount.Minus(money.Of(item.LeastAskedMinor))
+				amount = amount.Minus(asked)
 				break
 			}
 		}
 	}
 }
 
-func hasAskedAtMost(item *registry.PaymentItem, amount money.Amount) bool {
-	asked := money.Of(item.LeastAskedMinor)
-	return asked.IsPositive() && !amount.Less(asked)
-}
+func isPaidWith(asked, amount money.Amount) bool { return asked.IsPositive() && !amount.Less(asked) }
 
 // markPaidOn records the day in the unsold renewals that a request had while it asked for no more than the amount.
-func markPaidOn(p *registry.PaymentRequest, amount money.Amount, day time.Time) {
+func markPaidOn(p *registry.PaymentRequest, amount, credit money.Amount, day time.Time) {
 	for n := range p.Items {
-		if item := &p.Items[n]; item.State != registry.ItemDone && hasAskedAtMost(item, amount) {
+		if item := &p.Items[n]; item.State != registry.ItemDone && isPaidWith(leastAskedWith(p, item, credit), amount) {
 			item.PaidOn = core.Earlier(cmp.Or(item.PaidOn, day), day)
 		}
 	}

@@ -3,6 +3,7 @@ package house_test
 import (
 	"testing"
 
+	"cadastre/store"
 	"cadastre/test/logtest"
 )
 
@@ -70,4 +71,27 @@ func TestPaymentAsAskedBeforeTheDeletionSparesTheFee(t *testing.T) {
 	s.goTo("2027-01-30", "2027-01-31")
 	s.wantName("one", "deleted")
 	s.wantRequest(s.requestFor("one"), "unpaid due 5.00 left 0.00")
+}
+
+// A credit of 24.19 lowers the request to 0.01, until it buys a new name on 20 December.
+func TestLowerAmountEndsAWeekAfterItsCredit(t *testing.T) {
+	for day, want := range map[string]int64{"2026-12-19": 1210, "2026-12-27": 1210, "2026-12-29": 7260} {
+		t.Run(day, func(t *testing.T) {
+			s := newShop(t, "one", "two")
+			s.pays(2*2420+2419, s.orders(`"names": ["first.example"], "registrant": "jane", "years": 2`))
+			s.goTo("2026-12-11", "2026-12-20")
+			request := s.requestFor("one")
+			s.wantRequest(request, "unpaid due 0.01 left 0.00")
+			s.pays(1, s.orders(`"names": ["second.example"], "registrant": "jane"`))
+			s.wantRequest(request, "unpaid due 24.20 left 0.00")
+			s.goTo("2027-01-10", "2027-01-30", "2027-02-01")
+			restore := s.requestFor("one")
+			s.paidOn(day, 2, restore) // a second 0.01 would wait as a duplicate
+			s.View(func(tx *store.ReadTx) {
+				if p, _ := tx.PaymentRequest(restore); p.Items[0].GrossMinor != want {
+					t.Errorf("the restore costs %d, want %d", p.Items[0].GrossMinor, want)
+				}
+			})
+		})
+	}
 }

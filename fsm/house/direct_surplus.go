@@ -24,8 +24,9 @@ func (Customers) ChoiceFor(tx *store.ReadTx, p *store.BankPayment) (choice billi
 	if !found {
 		return choice
 	}
-	needed, isQuoted := neededByQuoted(tx, paid, p)
-	if len(isQuoted) == 0 && needed.IsZero() {
+	isOpenSum := isSumOfOpenRequests(tx, paid, p)
+	needed, isQuoted := neededByQuoted(tx, paid, p, isOpenSum)
+	if len(isQuoted) == 0 && needed.IsZero() && !isOpenSum {
 		return choice // the payment repeats that of a finished request
 	}
 	if p.Amount.Greater(needed) {
@@ -35,13 +36,41 @@ func (Customers) ChoiceFor(tx *store.ReadTx, p *store.BankPayment) (choice billi
 	return choice
 }
 
+// isSumOfOpenRequests reports whether a payment quotes a replaced order, but has exactly what the open requests ask
+// for, and not what that order had asked for. Such a payment leaves the order replaced.
+//
+// For example, a customer orders one.example and two.example for 24.20, and then one.example for three years. With the
+// first reference, 24.20 buy a year for each name, and 48.40 pay both requests as they stand.
+func isSumOfOpenRequests(tx *store.ReadTx, paid *registry.PaymentRequest, p *store.BankPayment) bool {
+	staysReplaced := func(item registry.PaymentItem) bool { return item.State == registry.ItemVoid && isReplaced(item) }
+	isReplacedOrder := func(reference string) bool {
+		old, found := tx.PaymentRequest(reference)
+		return found && shareAccount(old, paid) && slices.ContainsFunc(old.Items, staysReplaced)
+	}
+	if !isReplacedOrder(paid.Reference) && !slices.ContainsFunc(p.Quoted, isReplacedOrder) {
+		return false
+	}
+	if askedBefore, _ := neededByQuoted(tx, paid, p, false); askedBefore == p.Amount {
+		return false
+	}
+	needed, isQuoted := neededByQuoted(tx, paid, p, true)
+	choice := choiceBeside(tx, paid, isQuoted, p.Day)
+	choice.Needed = choice.Needed.Plus(needed)
+	return needed == p.Amount || len(choice.PaidBy(tx, p.Amount)) > 0
+}
+
+// asBankPayment returns a payment of the ledger as an import would see it.
+func asBankPayment(tx *store.ReadTx, payment *store.LedgerRow, quoted billing.Quoted) *store.BankPayment {
+	return &store.BankPayment{Request: payment.Request, Quoted: quoted.References, Amount: payment.Amount, Day: bankDayOf(tx, payment)}
+}
+
 // othersPaidBy returns the references of the customer's other requests, if a payment is exactly for those too.
 // An import has divided such a payment already, but one that staff or a card provider book comes whole.
 func othersPaidBy(tx *store.ReadTx, payment *store.LedgerRow, quoted billing.Quoted) (references []string) {
 	if tx.FeatureLevel() < registry.LevelSumPaysAll {
 		return nil
 	}
-	whole := &store.BankPayment{Request: payment.Request, Quoted: quoted.References, Amount: payment.Amount, Day: bankDayOf(tx, payment)}
+	whole := asBankPayment(tx, payment, quoted)
 	choice := Customers{}.ChoiceFor(tx, whole)
 	for _, other := range choice.PaidBy(tx, whole.Amount) {
 		references = append(references, other.Reference)
@@ -98,7 +127,7 @@ func choiceBeside(
 // neededByQuoted returns the names that a payment to the request paid quotes, and how much these names and the debts
 // of the quoted requests need. It foresees what markWanted and payDebts do once the payment is booked.
 func neededByQuoted(
-	tx *store.ReadTx, paid *registry.PaymentRequest, p *store.BankPayment,
+	tx *store.ReadTx, paid *registry.PaymentRequest, p *store.BankPayment, isOpenSum bool,
 ) (needed money.Amount, isQuoted map[registry.DomainName]bool) {
 	isQuoted = map[registry.DomainName]bool{}
 	stillAsked := map[string]money.Amount{} // by reference
@@ -109,7 +138,8 @@ func neededByQuoted(
 			continue
 		}
 		needed = needed.Plus(money.Of(old.DebtMinor))
-		if items := reopenedItems(tx, old, p.Amount, p.Day, tx.Now()); slices.ContainsFunc(items, isReplaced) {
+		mayReopen := !isOpenSum || isPastLapse(old, tx.Now())
+		if items := reopenedItems(tx, old, p.Amount, p.Day, tx.Now()); mayReopen && slices.ContainsFunc(items, isReplaced) {
 			old.Items = items
 			old.AskedMinor = old.SumMinor(registry.ItemOpen)
 		}
@@ -140,7 +170,7 @@ func presentLine(tx *store.ReadTx, old *registry.PaymentRequest, item registry.P
 	if isForSale(tx, old, &item) {
 		return &line{request: old, PaymentItem: &item}
 	}
-	if reopened, isOpen := reopenedItem(tx, old, item); isOpen && wasInTimeForOrder(tx, old, day) {
+	if reopened, isOpen := reopenedItem(tx, old, item); isOpen && !isReplaced(item) && wasInTimeForOrder(tx, old, day) {
 		return &line{PaymentItem: &reopened}
 	}
 	d, found := tx.Domain(item.Name)

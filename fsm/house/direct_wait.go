@@ -90,7 +90,8 @@ func waitOf(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain, la
 		w.Payment = waiting[0].Number
 	}
 	covering := slices.IndexFunc(waiting, func(payment *store.BankPayment) bool {
-		return payment.Currency == p.Currency && !payment.Day.After(day) && !payment.Rest().Less(leastPrice(item))
+		isInTime := payment.Currency == p.Currency && !payment.Day.After(day)
+		return isInTime && !payment.Rest().Less(leastPriceOn(tx, p, item, payment.Day))
 	})
 	switch {
 	case w.IsFinal:

@@ -161,6 +161,20 @@ func TestDeletionWaitsForAPaymentWithASlip(t *testing.T) {
 	}
 }
 
+// Without the cent, the name would go on 29 July. The new amount adds only the days that are left to pay it.
+func TestPartPaymentDoesNotRestartTheWaitForAPayment(t *testing.T) {
+	s, request := expiredShop(t, "one")
+	payment := arrived("2027-01-10", 1210)
+	payment.Text = request[:19]
+	s.imports(payment)
+	s.waitUntil("2027-07-28")
+	s.paidOn("2027-07-28", 1, request)
+	s.waitUntil("2027-08-03")
+	s.wantName("one", "2027")
+	s.waitUntil("2027-08-04")
+	s.wantName("one", "deleted")
+}
+
 func TestDecisionEndsTheWaitForAPayment(t *testing.T) {
 	for decision, want := range map[string]string{`"dismiss": true`: "deleted", `"registrar": "one.example"`: "2028"} {
 		s, request := expiredShop(t, "one")
