@@ -27,11 +27,14 @@ func (a *auditReader) roleStepOf(c *store.Change) *roleStep {
 		return nil
 	}
 	step := &roleStep{RoleChange: at, isLatest: isLatest}
-	if before != nil && !before.IsRemoved {
+	if before != nil && !isRemoval(before) {
 		step.before = &roleStep{RoleChange: before}
 	}
 	return step
 }
+
+// isRemoval reports whether a change has removed the person, who may stay on the list without roles.
+func isRemoval(c *store.RoleChange) bool { return c.IsRemoved || len(c.Roles) == 0 }
 
 func (s *roleStep) person() *registry.Person {
 	return &registry.Person{Name: s.Name, Registrar: s.Registrar, Roles: s.Roles, TLDs: s.TLDs}
@@ -47,7 +50,7 @@ func (s *roleStep) rolesText() string {
 
 func (s *roleStep) action() string {
 	action := "Roles set to " + s.rolesText()
-	if s.IsRemoved {
+	if isRemoval(s.RoleChange) {
 		action = "Person removed"
 	}
 	if s.Registrar != "" {
@@ -65,14 +68,14 @@ func (s *roleStep) undoHint() undoHint {
 	switch {
 	case !s.isLatest:
 		return undoHint{text: changedAgain}
-	case s.before == nil && s.IsRemoved:
+	case s.before == nil && isRemoval(s.RoleChange):
 		return undoHint{}
 	case s.before == nil:
 		return byForm(registry.KeeperRole, personURL("/people/remove", s.person()))
 	}
 	was := s.before.person()
 	back := url.Values{"role": namedValues(personRoles(was)), "tlds": {strings.Join(personTLDs(was), " ")}}
-	if !s.IsRemoved {
+	if !isRemoval(s.RoleChange) {
 		back.Set("preview", "1")
 		return byForm(registry.KeeperRole, personURL("/people/set", was)+"&"+back.Encode())
 	}

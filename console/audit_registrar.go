@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"net/url"
@@ -35,7 +36,7 @@ func registrarParts(r *registry.Registrar) []registrarPart {
 		{"TLDs without contacts", policy, "change", "thin-tld", asTexts(r.ThinTLDs)},
 		{"Credit limit", finance, "credit", "amount", []string{registry.FormatAmount(r.CreditLimit, r.Currency)}},
 		{"Balance warning", finance, "warning", "amount", []string{registry.FormatAmount(r.LowBalanceMinor, r.Currency)}},
-		{"Networks", policy, "access/networks", "networks", []string{strings.Join(networkTexts(r), " ")}},
+		{"Networks", policy, "access/networks", "networks", []string{cmp.Or(strings.Join(networkTexts(r), " "), anyNetwork)}},
 		{"Automatic updates", policy, "access/automation", "automation", []string{automationChoice(r.NoAutomation)}},
 		{"Certificates", policy, "access", "", []string{fmt.Sprintf("%x", r.CertificateSHA256)}},
 		{"Password", policy, "password", "", []string{r.PasswordHash}},

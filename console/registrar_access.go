@@ -150,6 +150,9 @@ func unpinCertificate(req *request, r *registry.Registrar) (*change, error) {
 
 func networkTexts(r *registry.Registrar) []string { return asTexts(r.Sources) }
 
+// anyNetwork stands in the place of the networks of a registrar that may log in from every address.
+const anyNetwork = "anywhere"
+
 func registrarNetworks(req *request, r *registry.Registrar) (*change, error) {
 	have := networkTexts(r)
 	return &change{
@@ -160,7 +163,7 @@ func registrarNetworks(req *request, r *registry.Registrar) (*change, error) {
 		Back: accountPath(r, "access"), Subject: r.ROID,
 		Plan: func() (*plan, error) {
 			want := splitWords(req.value("networks"))
-			isAnywhere := len(want) == 1 && strings.EqualFold(want[0], "anywhere")
+			isAnywhere := len(want) == 1 && strings.EqualFold(want[0], anyNetwork)
 			if isAnywhere {
 				want = nil
 			} else if len(want) == 0 && len(have) > 0 {
