@@ -127,8 +127,13 @@ func (o *offlineCluster) must(args ...string) string {
 func (o *offlineCluster) restore(args ...string) string {
 	o.t.Helper()
 	said := o.must(append([]string{"restore", "--new-cluster"}, args...)...)
-	o.must("ca", "operator", "operator", "--dir", filepath.Join(o.c.Dir, "ca"), "--out", filepath.Dir(o.info.Operator.Cert))
+	o.renewLogin()
 	return said
+}
+
+func (o *offlineCluster) renewLogin() {
+	o.t.Helper()
+	o.must("ca", "operator", "operator", "--dir", filepath.Join(o.c.Dir, "ca"), "--out", filepath.Dir(o.info.Operator.Cert))
 }
 
 // operate runs an operator's command against the node.

@@ -103,8 +103,10 @@ func holderForm(more ...string) []string {
 // byVisitors has visitors, each within the limits, fill the room of Jane's and the buyer's
 // addresses, and then that for all applications.
 func (f *flood) byVisitors() {
+	var wishes atomic.Int64 // an equal form would count as the earlier one, sent again
 	apply := func(v *webVisitor, address string) bool {
-		return strings.HasPrefix(v.post("/apply", holderForm("name", "free.example", "years", "1", "email", address)...), "200")
+		name := fmt.Sprintf("free-%d.example", wishes.Add(1))
+		return strings.HasPrefix(v.post("/apply", holderForm("name", name, "years", "1", "email", address)...), "200")
 	}
 	var taken atomic.Int64
 	var visitors errgroup.Group

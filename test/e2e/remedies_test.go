@@ -257,6 +257,7 @@ func TestStoryRemediesOfHolds(t *testing.T) {
 	o := killAll(t, c)
 	n := o.node("n1")
 	takeOver(t, n, "restore", backup)
+	o.renewLogin()
 	o.start("n1")
 	o.waitServing("n1")
 	o.must("node", "drain", "--config", n.Config)

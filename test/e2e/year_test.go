@@ -316,6 +316,7 @@ func (y *yearStory) restore() {
 	}
 	y.o.loseData("n2", "n3")
 	requireLines(y.t, "restore", takeOver(y.t, y.o.node("n1"), "restore", y.expand("$dir/year.backup")), "No longer members: n2, n3")
+	y.o.renewLogin()
 	y.values["last_invoice"] = strings.Fields(y.want.invoices[len(y.want.invoices)-1])[0]
 	y.asked, y.want.yearState = "n1", y.backedUp
 	y.o.start("n1")
