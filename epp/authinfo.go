@@ -141,8 +141,12 @@ func (c *call) checkAuthInfo(tx *store.ReadTx, given *eppxml.AuthInfo, target *a
 
 // present compares what the client presents with the information of the target. Wrong
 // attempts at objects of others are counted once the command ends (countAttempt), and too
-// many of them close the object.
+// many of them close the object. A trial counts nothing, so it must not compare either.
 func (c *call) present(tx *store.ReadTx, given *eppxml.AuthInfo, target *authTarget) error {
+	if c.server.isTrial {
+		c.isCodeSkipped = true
+		return nil
+	}
 	isOther := target.sponsor != c.registrar
 	if isOther {
 		if err := core.CheckAuthInfoAttempt(tx, c.registrar, target.object); err != nil {

@@ -37,6 +37,8 @@ type call struct {
 	// wrongAttempt is the object of another registrar at whose authorisation information the
 	// command failed.
 	wrongAttempt registry.ROID
+	// isCodeSkipped is set if a trial has come to presented authorisation information.
+	isCodeSkipped bool
 	// weakAuthInfo says what is missing where new authorisation information is weak.
 	weakAuthInfo string
 	// changes says that the command is meant to change something: only then does it matter whether it was done.

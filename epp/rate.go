@@ -73,6 +73,8 @@ func (s *session) rateOf(registrar *registry.Registrar, kind rateKind) uint32 {
 		own, fallback = registrar.TransformRate, s.server.cfg.Limits.TransformRate
 	}
 	switch {
+	case s.server.isTrial:
+		return 0
 	case own != 0:
 		return own
 	case s.client.IsLoopback():

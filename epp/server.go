@@ -60,6 +60,9 @@ type Config struct {
 	Reader    reader
 	Viewer    viewer
 	Logger    *slog.Logger
+	// CheckLevel refuses a command that is newer than the cluster's feature level, as the Proposer
+	// does. Trials ask it. It is nil where the level is always the newest.
+	CheckLevel func(*fsmpb.Command) error
 	// Meter counts for the monthly reports; nil: nothing does.
 	Meter *meter.Meter
 	// Prober tests delegations before commands, and Delegations counts those. Both are nil where
@@ -80,6 +83,8 @@ type Server struct {
 	throttle  *throttle
 	rates     ratequeue.Queues[rateKey]
 	passwords *passwordChecks
+	// isTrial is set for the server of one trial; see Try.
+	isTrial bool
 
 	listener net.Listener // set by Listen, before Run
 

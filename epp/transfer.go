@@ -29,6 +29,9 @@ func (c *call) proveAuthInfo(tx *store.ReadTx, target *authTarget, given *eppxml
 	if err := c.present(tx, given, target); err != nil {
 		return nil, err
 	}
+	if c.isCodeSkipped {
+		return &fsmpb.AuthProof{}, nil // it proves nothing, so the rules are asked only as far as the code
+	}
 	salt := target.stored.Salt
 	return &fsmpb.AuthProof{Roid: given.ROID, Salt: salt, Hash: hashAuthInfo(salt, given.Password)}, nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"cadastre/console/portal"
 	"cadastre/epp"
+	"cadastre/epp/orders"
 	"cadastre/query/invoice"
 	"cadastre/registry"
 )
@@ -83,6 +84,9 @@ func (n *node) openPortal() error {
 			person := &epp.Person{Registrar: order.Registrar, Contact: order.Contact}
 			response := n.desk.Exchange(ctx, person, order.Frame)
 			return response, person.Refusal
+		},
+		Try: func(ctx context.Context, registrar registry.RegistrarID, contact registry.ContactID, frames [][]byte) ([]orders.Verdict, error) {
+			return n.desk.Try(ctx, &epp.Person{Registrar: registrar, Contact: contact}, frames)
 		},
 	})
 	if err != nil {

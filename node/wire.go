@@ -299,7 +299,8 @@ func (n *node) eppConfig() epp.Config {
 		ServerID: eppServerID(n.cfg.NodeID), NodeID: n.cfg.NodeID, BootEpoch: n.bootEpoch,
 		Proposer: n.forwarder, Reader: n.forwarder, Viewer: n.store, Meter: n.meter,
 		Prober: n.probers, Delegations: &n.delegations,
-		Logger: n.logger.With("service", "epp"), Now: time.Now,
+		CheckLevel: func(command *fsmpb.Command) error { return n.raft.CheckLevel(command) }, // n.raft may not be open yet
+		Logger:     n.logger.With("service", "epp"), Now: time.Now,
 	}
 }
 

@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"cadastre/epp"
+	"cadastre/epp/orders"
 	"cadastre/fsm"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
@@ -120,6 +121,9 @@ func (w *world) start() {
 			person := &epp.Person{Registrar: order.Registrar, Contact: order.Contact}
 			response := desk.Exchange(ctx, person, order.Frame)
 			return response, person.Refusal
+		},
+		Try: func(ctx context.Context, registrar registry.RegistrarID, contact registry.ContactID, frames [][]byte) ([]orders.Verdict, error) {
+			return desk.Try(ctx, &epp.Person{Registrar: registrar, Contact: contact}, frames)
 		},
 	})
 	must(w.t, err)

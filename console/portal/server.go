@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"cadastre/epp/orders"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/panics"
 	"cadastre/internal/prefixlimit"
@@ -47,6 +48,9 @@ type Config struct {
 	Cluster Cluster
 	// Exchange has the node's EPP server answer an order. The error is the refusal of a rule, if any.
 	Exchange func(context.Context, *Order) (response []byte, refusal error)
+	// Try says what would become of orders with these frames, sent one after the other, and carries
+	// out none. The error says that the trial could not run.
+	Try func(context.Context, registry.RegistrarID, registry.ContactID, [][]byte) ([]orders.Verdict, error)
 	// SiteURL and RDAPURL are for links from one to the other. Each is empty or ends in a slash.
 	SiteURL, RDAPURL string
 	// Meter counts lookups for the monthly reports. It may be nil.

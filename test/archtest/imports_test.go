@@ -106,7 +106,7 @@ func rules() []rule {
 		{"outbox/webhook", with(services, "outbox"), "webhooks are sent from any node, which proposes through an interface"},
 		{"outbox/tmch", with(machine, "outbox"), "the clearinghouse is asked from any node, which is handed the check of signatures"},
 		{"outbox/mail", with(machine, "query/invoice", "query/listing", "query/namestate", "query/texts"), "mail is made from the state, and gets findings and the way to the log through functions of its own"},
-		{"epp", with(services, "epp/eppxml"), edge},
+		{"epp", with(services, "epp/eppxml", "epp/orders"), edge},
 		{"epp/eppxml", types, "the console uses the codec too, which must not bring the server along"},
 		{"epp/orders", with(machine, "epp/eppxml", "zone"), "the console and the API give the same orders, without bringing the server along"},
 		{"epp/sandbox", with(services, "epp", "epp/eppxml"), "a test registry is the state machine behind EPP, without a cluster or a prober"},
