@@ -28,6 +28,18 @@ const (
 	LevelParentsRecipients uint32 = 12
 )
 
+// What the customers of the house registrar can do on the site, and are told.
+const (
+	// LevelApplicantLogins lets the address of a confirmed application log in, and withdraw the application.
+	LevelApplicantLogins uint32 = 12
+	// LevelOwnRestore lets a holder order the restore of a name that was deleted on the site.
+	LevelOwnRestore uint32 = 12
+	// LevelCustomersAreTold mails customers about a transfer whatever mail.registrants says, and about a new holder.
+	LevelCustomersAreTold uint32 = 12
+	// LevelFeesApart gives a restore fee a line of its own on a customer's invoice.
+	LevelFeesApart uint32 = 12
+)
+
 // The rules of the books.
 const (
 	// LevelEverySaleInvoiced begins the first closing with the ledger's first month. It skips months

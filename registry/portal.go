@@ -49,6 +49,9 @@ const (
 	NoticeHandover = "handover"
 	NoticeDecided  = "decided"
 	NoticeOutcome  = "outcome"
+	// NoticeReceived and NoticeGiven tell the new and the former holder that a name has changed hands.
+	NoticeReceived = "received"
+	NoticeGiven    = "given"
 )
 
 // RequestKind is what somebody asks for on the site. The values are stored.

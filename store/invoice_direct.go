@@ -28,6 +28,8 @@ type DirectSale struct {
 	// AwaitedDigest identifies the sale of a recovered invoice until the sale is repeated.
 	// Otherwise it is 0.
 	AwaitedDigest uint32
+	// HasFeesApart is set if a restore fee has a line of its own (registry.LevelFeesApart).
+	HasFeesApart bool
 }
 
 func directSaleFields(f *fields, s *DirectSale) {
@@ -38,6 +40,7 @@ func directSaleFields(f *fields, s *DirectSale) {
 	message(f, 5, &s.Buyer, true, partyFields)
 	f.time(6, &s.KeepUntil)
 	number(f, 1560, &s.AwaitedDigest)
+	f.flag(1561, &s.HasFeesApart)
 }
 
 func directInvoiceKeys(i *Invoice) []key {

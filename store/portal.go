@@ -207,6 +207,7 @@ func (tx *Tx) DeletePortalRequest(r *registry.PortalRequest) {
 	tx.del(tablePortalRequest.key().tail(r.ID))
 	tx.moveIndexes(tx.portalRequestKeys(r), nil)
 	tx.forgetNoticesOf(r.Recipient())
+	tx.endApplicantSessions(r)
 	tx.NoteErased(tx.Now())
 }
 

@@ -55,6 +55,12 @@ func MissedDeadline(tx *store.ReadTx, d *registry.Domain) time.Time {
 	return end
 }
 
+// WasDeletedOnSite reports whether a deleted name was deleted by its holder, on the site for registrants.
+func WasDeletedOnSite(tx *store.ReadTx, d *registry.Domain) bool {
+	_, deletion := lastDeletion(tx, d)
+	return deletion != nil && registry.ParseAgent(deletion.Person).Contact != ""
+}
+
 // MaxWaitingVersions is how many versions back the deletion of a name is looked for. A deleted name
 // can wait for the bank's statements, and each check of it adds a version. The limit covers over 15
 // years of such waiting.

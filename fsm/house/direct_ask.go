@@ -126,6 +126,7 @@ func onDomainChanged(ctx *core.Context, old, next *registry.Domain, on core.Occa
 			withdrawRestores(ctx, next)
 		}
 		recheckRequests(ctx, old, next)
+		tellOfNewHolder(ctx, old, next)
 	}
 	isAtHouse := hasHouse && next != nil && next.Sponsor == house.ID
 	if isAtHouse && ctx.Tx().HasContact(next.Registrant) && lacksRequest(ctx, next) {

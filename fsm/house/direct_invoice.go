@@ -69,11 +69,12 @@ func invoiceRequest(ctx *core.Context, p *registry.PaymentRequest) {
 	settings := ctx.Tx().SettingsInForce()
 	month := ctx.Tx().Calendar().MonthOf(ctx.Now())
 	sale := &store.DirectSale{
-		Request:   p.Reference,
-		Contact:   p.Contact,
-		Customer:  p.Customer,
-		Buyer:     BuyerOf(ctx.Read(), p),
-		KeepUntil: keepInvoiceUntil(ctx, p),
+		Request:      p.Reference,
+		Contact:      p.Contact,
+		Customer:     p.Customer,
+		Buyer:        BuyerOf(ctx.Read(), p),
+		KeepUntil:    keepInvoiceUntil(ctx, p),
+		HasFeesApart: ctx.Has(registry.LevelFeesApart),
 	}
 	sum := store.TaxedSum{SoldIn: month, Tax: p.Tax}
 	for _, item := range p.Items {

@@ -48,7 +48,11 @@ func errBarred(d *registry.Domain, status registry.Status) error {
 // OwnRenewalItem is RenewalItem for what the registrant can buy without staff.
 func OwnRenewalItem(tx *store.ReadTx, d *registry.Domain, years uint32) (registry.PaymentItem, error) {
 	item, err := RenewalItem(tx, d, years)
-	if err == nil && item.Operation == registry.OperationRestore && core.MissedDeadline(tx, d).IsZero() {
+	if err != nil || item.Operation != registry.OperationRestore {
+		return item, err
+	}
+	isOwnDeletion := tx.FeatureLevel() >= registry.LevelOwnRestore && core.WasDeletedOnSite(tx, d)
+	if !isOwnDeletion && core.MissedDeadline(tx, d).IsZero() {
 		err = core.Refuse(registry.CodeStatusProhibits, "name", string(d.Name),
 			"the name was not deleted for lack of payment; ask the registry's staff to restore it")
 	}

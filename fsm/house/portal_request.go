@@ -153,9 +153,16 @@ func portalConfirm(ctx *core.Context, c *fsmpb.PortalConfirm) (*fsmpb.Result, er
 	return result, nil
 }
 
-// portalWithdraw deletes a handover or a request for erasure, for the contact who made it.
+// portalWithdraw ends an application, or deletes a handover or a request for erasure, for whoever made it.
 func portalWithdraw(ctx *core.Context, c *fsmpb.PortalWithdraw) (*fsmpb.Result, error) {
 	request, found := ctx.Tx().PortalRequest(c.GetId())
+	isWaitingApplication := found && request.Kind == registry.RequestApplication && request.State == registry.RequestWaiting
+	if isWaitingApplication && ctx.Has(registry.LevelApplicantLogins) {
+		if err := withdrawApplication(ctx, request, registry.SessionKey(c.GetSession())); err != nil {
+			return nil, err
+		}
+		return core.OK(), nil
+	}
 	if !found || !request.IsOpen() || request.Kind == registry.RequestApplication {
 		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(), "there is no such request to withdraw")
 	}

@@ -99,7 +99,7 @@ func recipientOfLink(c *fsmpb.PortalLink) registry.Recipient {
 // IsLoginLink reports whether the secret is that of a link by which the contact can log in.
 func IsLoginLink(tx *store.ReadTx, c *registry.Contact, secret string, now time.Time) bool {
 	isLink := isLinkOfAddress(tx, tx.AddressKey(c), secret, now) || isLinkOfContact(tx, c, secret, now)
-	return isLink && PortalServes(tx, c)
+	return isLink && (c.ID == "" || PortalServes(tx, c)) // see Applicant
 }
 
 // isLinkOfAddress reports whether the secret is that of a working login link which was sent to the address.
@@ -290,15 +290,22 @@ func checkLanguage(k *core.Checker, tag string) {
 	k.Require(registry.IsLanguage(tag), "language", "", "want a language tag in lower case, such as en")
 }
 
+// checkLoginContact checks the contact of a login. An applicant has none.
+func checkLoginContact(k *core.Checker, id string) {
+	if id != "" || k.Level < registry.LevelApplicantLogins {
+		k.ContactID("contact", id)
+	}
+}
+
 func checkPortalLink(k *core.Checker, c *fsmpb.PortalLink) {
-	k.ContactID("contact", c.GetContact())
+	checkLoginContact(k, c.GetContact())
 	checkLanguage(k, c.GetLanguage())
 	const size = len(registry.AddressKey{})
 	k.Require(len(c.GetAddress()) == 0 || len(c.GetAddress()) == size, "address", "", "the key of an address has %d bytes", size)
 }
 
 func checkPortalLogin(k *core.Checker, c *fsmpb.PortalLogin) {
-	k.ContactID("contact", c.GetContact())
+	checkLoginContact(k, c.GetContact())
 	mail.CheckLinkSecret(k, c.GetSecret())
 	checkSessionKey(k, c.GetSession())
 }

@@ -97,7 +97,24 @@ func mailsRegistrant(ctx *core.Context, d *registry.Domain, kind string) bool {
 		return false
 	}
 	tld, found := ctx.Tx().TLD(d.TLD)
-	return found && !tld.IsFollowing() && policy.MailsRegistrants(tld, kind) && ctx.Tx().HasContact(d.Registrant)
+	return found && !tld.IsFollowing() && TellsHolders(ctx.Read(), tld, d.Sponsor, kind) && ctx.Tx().HasContact(d.Registrant)
+}
+
+// TellsHolders reports whether those who hold a name of the TLD at the registrar get notices of the kind. The
+// registry's own customers always hear of a transfer, since no other registrar would tell them.
+func TellsHolders(tx *store.ReadTx, tld *registry.TLD, sponsor registry.RegistrarID, kind string) bool {
+	isOfTransfer := kind == registry.NoticeTransferRequested || kind == registry.NoticeTransferred
+	return policy.MailsRegistrants(tld, kind) || (isOfTransfer && AreCustomers(tx, tld, sponsor))
+}
+
+// AreCustomers reports whether those who hold a name of the TLD at the registrar deal with the registry itself,
+// on its site or by paying it. It is false below registry.LevelCustomersAreTold.
+func AreCustomers(tx *store.ReadTx, tld *registry.TLD, sponsor registry.RegistrarID) bool {
+	if tx.FeatureLevel() < registry.LevelCustomersAreTold || (!tld.Policy.PortalEnabled && !tld.Policy.DirectEnabled) {
+		return false
+	}
+	house, found := tx.HouseRegistrar()
+	return found && house.ID == sponsor && !tld.IsFollowing()
 }
 
 // tellRegistrant queues a notice about the present state of a name, if its TLD wants that. A second

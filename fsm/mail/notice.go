@@ -96,7 +96,7 @@ func RecipientExists(tx *store.ReadTx, to registry.Recipient) (found bool) {
 	case registry.ToRequest:
 		_, found = tx.PortalRequest(id)
 	case registry.ToAddress:
-		_, found = tx.ContactBehind(to)
+		_, found = tx.AddressBehind(to)
 	}
 	return found
 }

@@ -75,9 +75,7 @@ func (k *kind) addresseeOf(tx *store.ReadTx, n *registry.Notice) (to addressee) 
 			to.Address, to.party = request.Address, request.Contact.Key()
 		}
 	case registry.ToAddress: // without a name, which any registrar could have chosen
-		if c, found := tx.ContactBehind(n.Recipient); found {
-			to.Address = c.MailAddress()
-		}
+		to.Address, _ = tx.AddressBehind(n.Recipient)
 	case registry.ToContact:
 		// The ticks of an erasure may not have reached the history yet.
 		if c, found := tx.AddresseeOf(n); found && !tx.IsErased(c.ROID) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"cadastre/fsm/core"
+	fsmmail "cadastre/fsm/mail"
 	"cadastre/query/namestate"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -21,7 +22,7 @@ func ofName(describe func(*store.ReadTx, *registry.Domain, *Item) bool) func(*Se
 		}
 		isHolder := n.Event != nil || registry.ContactRecipient(d.Registrant) == n.Recipient || n.Kind == registry.NoticeTransferred
 		tld, found := tx.TLD(d.TLD)
-		if !found || !isHolder || !policy.MailsRegistrants(tld, n.Kind) {
+		if !found || !isHolder || !fsmmail.TellsHolders(tx, tld, d.Sponsor, n.Kind) {
 			return Item{}, false
 		}
 		item := Item{Name: string(d.Name), Registrar: registrarName(tx, d.Sponsor), language: tld.Policy.MailLanguage, states: namestate.Of(tx, d)}
@@ -45,7 +46,7 @@ func ofTransfer(present func(*store.ReadTx, *registry.Domain, *Item) bool) func(
 			return ofName(present)(s, tx, n)
 		}
 		tld, found := tx.TLDOf(registry.DomainName(n.Subject))
-		if !found || !policy.MailsRegistrants(tld, n.Kind) {
+		if !found || !fsmmail.TellsHolders(tx, tld, n.Event.Losing, n.Kind) {
 			return Item{}, false
 		}
 		item := Item{

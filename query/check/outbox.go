@@ -66,8 +66,8 @@ func (o *objectCheck) mail() {
 					o.problem(MissingReference, "a notice of the kind "+n.Kind, "the history lacks its recipient %s", n.Event.Contact)
 				}
 			case registry.ToAddress:
-				if _, found := o.tx.ContactBehind(n.Recipient); !found {
-					o.problem(MissingReference, "a notice of the kind "+n.Kind, "no contact has its address")
+				if _, found := o.tx.AddressBehind(n.Recipient); !found {
+					o.problem(MissingReference, "a notice of the kind "+n.Kind, "no contact or application has its address")
 				}
 			case registry.ToRequest:
 				if _, found := o.tx.PortalRequest(id); !found {

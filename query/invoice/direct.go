@@ -140,9 +140,32 @@ func (d *InvoiceDocument) completeDirect(i *store.Invoice, calendar registry.Cal
 	l := d.Locale()
 	day := func(at time.Time) string { return l.Date(calendar.DayAsOf(at, i.IssuedAt)) }
 	for _, item := range i.Direct.Items {
-		net := i.Unit.Format(item.NetMinor)
-		d.Lines = append(d.Lines, InvoiceLine{Description: ItemText(l, &item, day), Quantity: 1, UnitPrice: net, Sum: net})
+		lines := []registry.PaymentItem{item}
+		if parts := WithFeeApart(item); i.Direct.HasFeesApart && len(parts) > 1 {
+			// The ledger divides the net price in the same way.
+			fee := money.Of(item.NetMinor).Minus(money.Of(parts[1].GrossMinor).WithoutTax(i.Details.Tax, i.Unit)).AtLeastZero()
+			parts[0].NetMinor = fee.Minor()
+			parts[1].NetMinor = money.Of(item.NetMinor).Minus(fee).Minor()
+			lines = parts
+		}
+		for _, line := range lines {
+			net := i.Unit.Format(line.NetMinor)
+			d.Lines = append(d.Lines, InvoiceLine{Description: ItemText(l, &line, day), Quantity: 1, UnitPrice: net, Sum: net})
+		}
 	}
+}
+
+// WithFeeApart returns a restore that has both a fee and years as two items: the restore at its fee, and the
+// renewal at the rest of the price. It returns any other item alone.
+func WithFeeApart(item registry.PaymentItem) []registry.PaymentItem {
+	rest := money.Of(item.GrossMinor).Minus(money.Of(item.FeeMinor))
+	if item.FeeMinor == 0 || item.Years == 0 || !rest.IsPositive() {
+		return []registry.PaymentItem{item}
+	}
+	restore, renewal := item, item
+	restore.Years, restore.GrossMinor = 0, item.FeeMinor
+	renewal.Operation, renewal.GrossMinor = registry.OperationRenew, rest.Minor()
+	return []registry.PaymentItem{restore, renewal}
 }
 
 // directSales lists what direct customers were invoiced and credited in the month, without their names.
