@@ -88,5 +88,6 @@ func (s *Service) checkCommand(ctx context.Context, command *fsmpb.Command) erro
 func fromCaller(ctx context.Context, command *fsmpb.Command) *fsmpb.Command {
 	return &fsmpb.Command{
 		Actor: cluster.CallerActor(ctx), Reason: command.GetReason(), Cltrid: command.GetCltrid(), Body: command.GetBody(), Urgent: cluster.IsUrgent(ctx),
+		ListPart: command.GetListPart(),
 	}
 }

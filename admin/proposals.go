@@ -93,13 +93,17 @@ func proposalDetails(body proto.Message, secrets []string) string {
 	if body == nil {
 		return ""
 	}
+	const tooLong = `{"omitted":"%d bytes are too many to send; the console shows them"}`
+	if size := proto.Size(body); size > maxDetailsBytes {
+		return fmt.Sprintf(tooLong, size)
+	}
 	details, err := protojson.MarshalOptions{UseProtoNames: true}.Marshal(body)
 	if err != nil {
 		return ""
 	}
 	details = withPlainAmounts(details)
 	if len(details) > maxDetailsBytes {
-		return fmt.Sprintf(`{"omitted":"%d bytes are too many to send; the console shows them"}`, len(details))
+		return fmt.Sprintf(tooLong, len(details))
 	}
 	fields := map[string]json.RawMessage{}
 	if len(secrets) == 0 || json.Unmarshal(details, &fields) != nil {

@@ -85,6 +85,9 @@ func decideProposal(approves bool) func(*call, *decisionInput) (*Outcome, error)
 		if err != nil {
 			return nil, err
 		}
+		if result.GetProposal() != 0 { // the first command of the decision on a list is about one of its later parts
+			result.Proposal = in.Number
+		}
 		return c.outcomeOf(result)
 	}
 }

@@ -178,13 +178,7 @@ func (s *AdminService) DecideProposal(ctx context.Context, req *clusterpb.Decide
 	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
 	}
-	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
-		Actor: CallerActor(ctx), Reason: req.GetReason(),
-		Body: &fsmpb.Command_ApprovalDecide{ApprovalDecide: &fsmpb.ApprovalDecide{Number: req.GetNumber(), Approve: req.GetApprove(), Undone: req.GetUndone()}},
-	})
-	if err == nil {
-		err = cmp.Or(fsm.ResultError(result), core.DecisionError(result))
-	}
+	result, err := s.decide(ctx, req)
 	if err != nil {
 		return nil, err
 	}
@@ -193,7 +187,7 @@ func (s *AdminService) DecideProposal(ctx context.Context, req *clusterpb.Decide
 	}
 	var p *registry.Proposal
 	err = s.store.View(func(tx *store.ReadTx) error {
-		p, _ = tx.Proposal(req.GetNumber())
+		p, _ = tx.Proposal(cmp.Or(result.GetProposal(), req.GetNumber()))
 		return nil
 	})
 	response := &clusterpb.DecideProposalResponse{Index: result.GetIndex()}

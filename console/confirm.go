@@ -193,11 +193,15 @@ func (req *request) carryOut(p *plan) (*outcome, error) {
 
 func (req *request) executeAll(p *plan) (*outcome, error) {
 	var proposals []string
+	joined := 0 // the later parts of a list that waits
 	for i, command := range p.Commands {
 		_, err := req.execute(command)
 		number, waits := proposalFromError(err)
 		switch {
+		case waits && command.GetListPart().GetFirstProposal() != 0:
+			joined++
 		case waits:
+			joinList(p.Commands[i:], number)
 			proposals = append(proposals, number)
 		case err != nil && i > 0:
 			return nil, conflicting(fmt.Sprintf("Only %d of %d steps were taken. %s", i, len(p.Commands), req.explain(err)))
@@ -209,7 +213,7 @@ func (req *request) executeAll(p *plan) (*outcome, error) {
 		return &outcome{Message: cmp.Or(p.Done, "Done.")}, nil
 	}
 	done := awaitingSecond(proposals)
-	if len(proposals) < len(p.Commands) {
+	if len(proposals)+joined < len(p.Commands) {
 		done.Message += " The other steps are done."
 	}
 	return done, nil

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"cadastre/cluster/clusterpb"
 )
 
 func TestStoryLongListWaitsWholeAtBothDoors(t *testing.T) {
@@ -15,15 +17,38 @@ func TestStoryLongListWaitsWholeAtBothDoors(t *testing.T) {
 	must(t, os.WriteFile(rules, []byte("second_person = ['lists']\nlist_rows = 400\n"), 0o600))
 	must(t, os.WriteFile(labels, []byte(numberedLabels("z", 501)), 0o600))
 	s.run(t, "approval", "rules", "-f", rules)
-	s.as(t, "policy").get("/tlds/example/reserved/load").submit(showChanges, "lines", numberedLabels("z", 501)).submit("Put 501", "reason", "more").has("2 proposals wait")
+	s.as(t, "policy").get("/tlds/example/reserved/load").submit(showChanges, "lines", numberedLabels("z", 501)).submit("Put 501", "reason", "more").has("proposal 1 waits").lacks("other steps")
 	files := s.filesOf("policy")
 	_, err := s.Run(t.Context(), "reserved", "load", "--tld", "example", "-f", labels, "--addr", s.info.Nodes[0].Admin, "--ca", s.info.CA, "--cert", files.Certificate, "--key", files.Key)
-	holdsAll(t, fmt.Sprint(err), "cadastre approval approve 3 4")
+	holdsAll(t, fmt.Sprint(err), `cadastre approval approve 3 (proposal "3")`)
 	holdsAll(t, s.run(t, "audit", "--actor", "policy"), "reserved_load (proposal 4)")
 	listed := func() int { return strings.Count(s.run(t, "reserved", "list", "--tld", "example"), "\nz") }
 	before := listed()
-	s.run(t, "approval", "approve", "3", "4")
+	if waiting := s.run(t, "approval", "list"); strings.Count(waiting, "reserved load") != 2 || strings.Count(waiting, "and 488 more") != 2 {
+		t.Errorf("want each list once, with all of its labels:\n%s", waiting)
+	}
+	s.run(t, "approval", "approve", "3")
 	if after := listed(); before != 0 || after != 501 {
 		t.Errorf("%d labels before the approval and %d after it, want 0 and 501", before, after)
+	}
+	s.as(t, "operator").get("/approvals/2").has("Proposal 1", "The record has changed since")
+	s.run(t, "approval", "refuse", "1")
+	holdsAll(t, s.run(t, "approval", "list"), "Nothing waits")
+}
+
+func TestStoryListIsApprovedWholeOrNotAtAll(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, 1)
+	rules, label := filepath.Join(t.TempDir(), "rules.toml"), filepath.Join(t.TempDir(), "label")
+	must(t, os.WriteFile(rules, []byte("second_person = ['lists']\nlist_rows = 400\n"), 0o600))
+	s.run(t, "approval", "rules", "-f", rules)
+	labels := numberedLabels("z", 1200)
+	s.as(t, "policy").get("/tlds/example/reserved/load").submit(showChanges, "lines", labels).submit("Put 1,200", "reason", "more").has("proposal 1 waits")
+	must(t, os.WriteFile(label, []byte(strings.Fields(labels)[1199]), 0o600))
+	s.run(t, "reserved", "load", "--tld", "example", "-f", label, "--class", "blocked")
+	_, err := s.adminAs(t, "operator").DecideProposal(t.Context(), &clusterpb.DecideProposalRequest{Number: 1, Approve: true})
+	holdsAll(t, fmt.Sprint(err), "nothing was done")
+	if listed := strings.Count(s.run(t, "reserved", "list", "--tld", "example"), "\nz"); listed != 1 {
+		t.Errorf("%d labels are listed, want only the one that was blocked meanwhile", listed)
 	}
 }

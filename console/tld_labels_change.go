@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 
 	"cadastre/admin/labellist"
@@ -171,7 +172,21 @@ func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmp
 	for from, to := range labellist.Batches(len(sent)) {
 		p.Commands = append(p.Commands, k.loadCommand(string(tld.Name), sent[from:to], class))
 	}
+	if len(p.Commands) > 1 && tx.FeatureLevel() >= registry.LevelWholeLists {
+		for i, command := range p.Commands {
+			command.ListPart = &fsmpb.ListPart{PartsLeft: uint32(len(p.Commands) - 1 - i)}
+		}
+	}
 	return p
+}
+
+// joinList makes the commands that continue the list of the first one wait with it, in the proposal
+// with the number.
+func joinList(commands []*fsmpb.Command, number string) {
+	first, _ := strconv.ParseUint(number, 10, 64) // without a number, the next part begins a list
+	for _, command := range commands[1 : 1+commands[0].GetListPart().GetPartsLeft()] {
+		command.ListPart.FirstProposal = first
+	}
 }
 
 func (k labelKind) loadCommand(tld string, entries []*fsmpb.PremiumName, class registry.ReservedClass) *fsmpb.Command {

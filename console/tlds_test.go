@@ -240,5 +240,5 @@ func testRulesWait(t *testing.T, s *site) {
 	c.get("/tlds/example/reserved/load").submit(showChanges, "lines", numberedLabels("z", 501)).submit("Put 501", "reason", "more").has("second person")
 	c.get("/tlds/example/reserved?q=z").has("No label begins with z")
 	c.get("/tlds/test/keys/roll?preview=1").is(200)
-	c.get("/cluster").has("3 changes wait for a second person")
+	c.get("/cluster").has("2 changes wait for a second person")
 }

@@ -68,3 +68,33 @@ func TestStaffInvitationAndMailEndWithARevocation(t *testing.T) {
 		}
 	})
 }
+
+func TestAcceptedInvitationEndsEarlierLoginsOfARegistrarsPerson(t *testing.T) {
+	for level, doesEnd := range map[uint32]bool{registry.LevelInvitationEndsLogins - 1: false, registry.LevelInvitationEndsLogins: true} {
+		r := logtest.New(t, logtest.Level(level))
+		invite := func(link string) {
+			r.Do("staff", "person_set", `%s, "roles": [%d], "invitation": {"link_sha256": %s}`, ownerJSON("tom@reg-a"), registry.BillingRole, sumOf(link))
+		}
+		accept := func(link, session string) {
+			r.Must("system session_open " + sessionJSON("tom@reg-a", session, registry.LoginByInvitation, link, ""))
+		}
+		want := func(when string, passkeys, sessions int) {
+			r.View(func(tx *store.ReadTx) {
+				if l := tx.LoginsOf("reg-a", "tom"); len(l.Passkeys) != passkeys || len(l.Sessions) != sessions {
+					t.Errorf("level %d, %s: %d passkeys and %d sessions, want %d and %d", level, when, len(l.Passkeys), len(l.Sessions), passkeys, sessions)
+				}
+			})
+		}
+		invite("first")
+		accept("first", "lost")
+		r.Must("reg-a/tom passkey_add " + passkeyJSON("key", "lost"))
+		invite("second")
+		want("invited again", 1, 1)
+		accept("second", "new")
+		if doesEnd {
+			want("accepted", 0, 1)
+		} else {
+			want("accepted", 1, 2)
+		}
+	}
+}

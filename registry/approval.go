@@ -144,6 +144,10 @@ type Proposal struct {
 	DecidedAt time.Time
 	// Code is the reason why it failed or is void.
 	Code Code
+	// FirstPart is the proposal that stands for the list of which this one is a later part, and
+	// otherwise 0. PartsLeft is the number of parts of a list that follow this one.
+	FirstPart uint64
+	PartsLeft uint32
 }
 
 // IsOpen reports whether somebody still has to do something about the proposal.

@@ -19,6 +19,13 @@ const LevelAwaitsRegistrar uint32 = 12
 // LevelSuspendedAnswers lets a suspended registrar approve and reject requests for transfers.
 const LevelSuspendedAnswers uint32 = 12
 
+// LevelWholeLists lets the parts of a long list wait for a second person as one decision.
+const LevelWholeLists uint32 = 12
+
+// LevelInvitationEndsLogins ends the earlier passkeys and sessions of a registrar's person who accepts
+// an invitation, as it was for staff before.
+const LevelInvitationEndsLogins uint32 = 12
+
 // Second levels and the parent zone.
 const (
 	// LevelSeenDSTTL records the TTL of the parent's DS records, and keys wait for it.

@@ -79,6 +79,8 @@ func proposalFields(f *fields, p *registry.Proposal) {
 	text(f, 910, &p.TokenCreator)
 	messages(f, 1300, &p.Bindings, bindingFields)
 	f.time(1560, &p.Day)
+	number(f, 2710, &p.FirstPart)
+	number(f, 2711, &p.PartsLeft)
 }
 
 // ProposalsBack calls fn for the proposals before the number, the latest first, until it returns

@@ -27,7 +27,7 @@ const (
 // from which a second person must approve.
 func Batches(count int) iter.Seq2[int, int] {
 	return func(yield func(from, to int) bool) {
-		batches := (count + Batch - 1) / Batch
+		batches := BatchCount(count)
 		for i := range batches {
 			if !yield(count*i/batches, count*(i+1)/batches) {
 				return
@@ -35,6 +35,9 @@ func Batches(count int) iter.Seq2[int, int] {
 		}
 	}
 }
+
+// BatchCount returns the number of batches into which Batches divides count labels.
+func BatchCount(count int) int { return (count + Batch - 1) / Batch }
 
 // premiumColumns are the columns of a list of premium names, in their usual order.
 var premiumColumns = []rowfile.Column{

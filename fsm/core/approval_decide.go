@@ -70,7 +70,7 @@ func (r *Context) requireDecidable(p *registry.Proposal, c *fsmpb.ApprovalDecide
 	case c.GetUndone() && (c.GetApprove() || !p.IsUnsettled()):
 		return Refuse(registry.CodeParameterPolicy, "undone", "", "--undone applies only when an urgent command is refused")
 	case c.GetApprove() && p.Group != registry.ApproveRegistration:
-		return r.requireOtherHolder(p)
+		return cmp.Or(r.requireOtherHolder(p), requireTurnOfPart(tx, p))
 	}
 	return nil
 }

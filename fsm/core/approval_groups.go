@@ -16,6 +16,8 @@ type SecondPerson struct {
 	neverBecause string
 	// Request is the title of a proposal of the command. The command's subject is appended to it.
 	Request string
+	// takesParts is set if a long list is sent as several of these commands, which are decided together.
+	takesParts bool
 	// Groups returns the approval groups that the command belongs to regardless of its effects.
 	Groups groupsFunc
 	// Later returns the effects that the command causes later, in the following ticks.

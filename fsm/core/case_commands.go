@@ -16,7 +16,9 @@ var caseCommands = map[protoreflect.Name]Row{
 	"case_release": {
 		Title: "Released from a case or its action", Since: 6, From: FromOperator | ForSupport,
 		Target: About(registry.KindCase, (*fsmpb.CaseRelease).GetId), within: caseStaysWithin,
-		Second:  SecondPerson{Request: "Release names or undo an action in case", Groups: Always(registry.ApproveUnlock), Version: versionOfRelease},
+		Second: SecondPerson{
+			Request: "Release names or undo an action in case", Groups: Always(registry.ApproveUnlock), Version: versionOfRelease, takesParts: true,
+		},
 		Handler: Handle((*Checker).caseRelease, (*Context).caseRelease),
 	},
 	"case_open": {
@@ -24,7 +26,7 @@ var caseCommands = map[protoreflect.Name]Row{
 		Target: About(registry.KindCase, (*fsmpb.CaseOpen).GetId), within: caseStaysWithin,
 		Second: SecondPerson{
 			Request: "Add names to case", Later: (*Context).effectsOfWidening,
-			isHoldInForce: (*Context).isWideningInForce, Version: versionOfWidening,
+			isHoldInForce: (*Context).isWideningInForce, Version: versionOfWidening, takesParts: true,
 		},
 		Handler: Handle((*Checker).caseOpen, (*Context).caseOpen),
 	},

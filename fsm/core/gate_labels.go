@@ -31,11 +31,14 @@ func (r *Context) requireLabelAllowed(old, next *registry.Domain) error {
 }
 
 // Obstacle returns why a request under review cannot be approved now: a rule on labels forbids the
-// name, or an object that the request names has changed. It returns "" if there is no such
-// obstacle.
+// name, or an object that the request names has changed. For a list in parts, it is that one of
+// them is missing or has ended. It returns "" if there is no such obstacle.
 func Obstacle(tx *store.ReadTx, p *registry.Proposal) string {
-	if p.Group != registry.ApproveRegistration || !p.IsOpen() {
+	if !p.IsOpen() {
 		return ""
+	}
+	if p.Group != registry.ApproveRegistration {
+		return listObstacle(tx, p)
 	}
 	if refused, is := errors.AsType[*registry.Error](RequireUnchanged(tx, p.Bindings)); is {
 		return refused.Reason

@@ -43,7 +43,7 @@ func (rules *Rules) IsOutdated(tx *store.ReadTx, p *registry.Proposal) bool {
 	case p.Method != "":
 		return versionOfCall(tx, p) != p.Seen
 	default:
-		return !rules.isKeptVersion(tx, p) || RequireUnchanged(tx, p.Bindings) != nil
+		return !rules.isKeptVersion(tx, p) || RequireUnchanged(tx, p.Bindings) != nil || rules.hasOutdatedPart(tx, p)
 	}
 }
 

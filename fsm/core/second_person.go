@@ -29,6 +29,10 @@ func (r *Context) runOrPropose(command Command, rules *registry.ApprovalRules) (
 	if !r.Has(registry.LevelGate) && r.widensHold(command.GetCaseOpen()) {
 		groups = []registry.ApprovalGroup{registry.ApproveHold}
 	}
+	list, err := r.listToJoin(command)
+	if err != nil {
+		return nil, err
+	}
 	seen := versionToKeep(&r.tx.ReadTx, command)
 	result, err := r.run(command)
 	if err != nil {
@@ -38,6 +42,9 @@ func (r *Context) runOrPropose(command Command, rules *registry.ApprovalRules) (
 	request := slices.DeleteFunc(append(groupsOfEffects(effects), groups...), func(g registry.ApprovalGroup) bool { return !rules.Asks(g) })
 	if invitesStaff(command.GetPersonSet()) {
 		request = []registry.ApprovalGroup{registry.ApprovePeople}
+	}
+	if list != nil {
+		request = []registry.ApprovalGroup{list.Group}
 	}
 	// a waiting payment needs approval only when it is assigned
 	if len(request) == 0 || result.GetWaitingPayment() != 0 {
@@ -53,11 +60,13 @@ func (r *Context) runOrPropose(command Command, rules *registry.ApprovalRules) (
 	if p.TokenCreator, err = r.tokenCreator(); err != nil {
 		return nil, err
 	}
-	if !command.GetUrgent() || !slices.Contains(urgentGroups, p.Group) || effects.has(decisionEffects) {
+	if !command.GetUrgent() || list != nil || !slices.Contains(urgentGroups, p.Group) || effects.has(decisionEffects) {
 		r.Drop()
 		result = &fsmpb.Result{Code: uint32(registry.CodeOKPending)}
 		p.State = registry.ProposalWaits
 		p.Bindings = r.Bind(kept)
+		p.FirstPart = command.GetListPart().GetFirstProposal()
+		p.PartsLeft = command.GetListPart().GetPartsLeft()
 	}
 	if err := r.addProposal(p); err != nil {
 		return nil, err

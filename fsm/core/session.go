@@ -63,8 +63,8 @@ func (r *Context) takeProof(c *fsmpb.SessionOpen, person *registry.Person, login
 		return ticket != nil && ticket.IsTicket && dropSession(logins, c.GetProof())
 	case registry.LoginByInvitation:
 		isInvited := IsInvitedBy(&r.tx.ReadTx, logins, c.GetProof(), r.tx.LeaderNow())
-		if isInvited && person.Registrar == "" {
-			r.acceptStaffInvitation(logins)
+		if isInvited {
+			r.acceptInvitation(logins)
 		}
 		logins.Invitation = nil
 		return isInvited

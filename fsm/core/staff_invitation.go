@@ -43,12 +43,18 @@ func mayApproveInvitation(tx *store.ReadTx, operator string) bool {
 	return slices.ContainsFunc(rules.Groups, func(g registry.ApprovalGroup) bool { return person.Has(g.Role()) })
 }
 
-// acceptStaffInvitation ends the person's passkeys and sessions, which a lost device could still
-// use. The invitation's address has proved to work, so it becomes the address for the person's
-// mail.
-func (r *Context) acceptStaffInvitation(logins *registry.Logins) {
-	logins.Passkeys = nil
-	logins.Sessions = nil
+// acceptInvitation ends the person's passkeys and sessions, which a lost device could still use.
+// The address of an invitation of staff has proved to work, so it becomes the address for the
+// person's mail.
+func (r *Context) acceptInvitation(logins *registry.Logins) {
+	isStaff := logins.Registrar == ""
+	if isStaff || r.Has(registry.LevelInvitationEndsLogins) {
+		logins.Passkeys = nil
+		logins.Sessions = nil
+	}
+	if !isStaff {
+		return
+	}
 	settings := r.tx.MailSettings(logins.Recipient())
 	settings.Recipient = logins.Recipient()
 	settings.Address = logins.Invitation.Email

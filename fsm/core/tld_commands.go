@@ -54,14 +54,14 @@ var tldCommands = map[protoreflect.Name]Row{
 		Title: "Premium prices set", Since: 4, From: FromOperator | ForPolicy, Traits: ComesInBatches,
 		Target:  About(registry.KindTLD, (*fsmpb.PremiumLoad).GetTld),
 		Event:   ClusterEvent{Text: "Prices of # premium names of @ were set", of: counting(rowsOfPremiumLoad)},
-		Second:  SecondPerson{Request: "Set premium prices in", Groups: groupsOfList(rowsOfPremiumLoad), Version: versionOfPremiumLoad},
+		Second:  SecondPerson{Request: "Set premium prices in", Groups: groupsOfList(rowsOfPremiumLoad), Version: versionOfPremiumLoad, takesParts: true},
 		Handler: Handle((*Checker).premiumLoad, (*Context).premiumLoad),
 	},
 	"premium_remove": {
 		Title: "Premium prices removed", Since: 4, From: FromOperator | ForPolicy, Traits: ComesInBatches,
 		Target:  About(registry.KindTLD, (*fsmpb.PremiumRemove).GetTld),
 		Event:   ClusterEvent{Text: "Premium names of @: # removed", of: counting(rowsOfPremiumRemoval)},
-		Second:  SecondPerson{Request: "Remove premium names of", Groups: groupsOfList(rowsOfPremiumRemoval), Version: versionOfPremiumRemoval},
+		Second:  SecondPerson{Request: "Remove premium names of", Groups: groupsOfList(rowsOfPremiumRemoval), Version: versionOfPremiumRemoval, takesParts: true},
 		Handler: Handle((*Checker).premiumRemove, (*Context).premiumRemove),
 	},
 	"reserved_load": {
@@ -70,7 +70,7 @@ var tldCommands = map[protoreflect.Name]Row{
 		Event:  ClusterEvent{Text: "Reserved names of @: # added", of: counting(labelCount[*fsmpb.ReservedLoad])},
 		Second: SecondPerson{
 			Request: "Reserve names in", Groups: groupsOfList(rowsOfReserved[*fsmpb.ReservedLoad]),
-			Version: versionOfReserved[*fsmpb.ReservedLoad],
+			Version: versionOfReserved[*fsmpb.ReservedLoad], takesParts: true,
 		},
 		Handler: Handle((*Checker).reservedLoad, (*Context).reservedLoad),
 	},
@@ -80,7 +80,7 @@ var tldCommands = map[protoreflect.Name]Row{
 		Event:  ClusterEvent{Text: "Reserved names of @: # removed", of: counting(labelCount[*fsmpb.ReservedRemove])},
 		Second: SecondPerson{
 			Request: "Release reserved names of", Groups: groupsOfList(rowsOfReserved[*fsmpb.ReservedRemove]),
-			Version: versionOfReserved[*fsmpb.ReservedRemove],
+			Version: versionOfReserved[*fsmpb.ReservedRemove], takesParts: true,
 		},
 		Handler: Handle((*Checker).reservedRemove, (*Context).reservedRemove),
 	},

@@ -115,6 +115,7 @@ func (command Command) validate(level uint32) error {
 	k.Require(max(len(id.GetOriginNode()), len(id.GetViaNode())) <= 64, "request_id", "", "a node id has at most 64 characters")
 	k.agent(command.GetActor())
 	k.delegationWarning(command.GetDelegationWarning())
+	k.listPart(command.GetListPart(), command.row.Second.takesParts)
 	if check := command.row.Handler.check; check != nil {
 		check(k, command.body)
 	}

@@ -40,7 +40,7 @@ func findApprovals(_ *Sender, tx *store.ReadTx) (found []occasion) {
 	for _, queue := range []store.ProposalQueue{store.QueueOfStaff, store.QueueOfRegistrars, store.QueueOfUnsettled} {
 		seen := 0
 		tx.EachOpenProposal(queue, 0, func(p *registry.Proposal) bool {
-			if fsm.Rules().IsDecidedElsewhere(tx, p) {
+			if p.FirstPart != 0 || fsm.Rules().IsDecidedElsewhere(tx, p) {
 				return true
 			}
 			for _, person := range staff {

@@ -36,10 +36,10 @@ func (v *View) proposalOf(stored *registry.Proposal) *Proposal {
 }
 
 // Proposal returns the proposal with the number. A proposal that is hidden from the viewer is
-// reported as not found.
+// reported as not found. For a later part of a list, it returns the proposal that stands for the list.
 func (v *View) Proposal(number uint64) (p *Proposal, found bool) {
 	if stored, exists := v.tx.Proposal(number); exists {
-		p = v.proposalOf(stored)
+		p = v.proposalOf(core.FirstPartOf(v.tx, stored))
 	}
 	return p, p != nil
 }
@@ -69,7 +69,7 @@ func (v *View) EachProposal(f ProposalFilter, fn func(*Proposal) bool) (next uin
 	}
 	read := 0
 	each(f.After, func(stored *registry.Proposal) bool {
-		if f.OnlyUndecided && !v.isUndecided(stored) {
+		if stored.FirstPart != 0 || (f.OnlyUndecided && !v.isUndecided(stored)) {
 			return true
 		}
 		read++
@@ -90,7 +90,7 @@ func (v *View) OldestUndecided(limit int) iter.Seq[*Proposal] {
 			read := 0
 			goesOn := true
 			v.tx.EachOpenProposal(queue, 0, func(stored *registry.Proposal) bool {
-				if !v.isUndecided(stored) { // below registry.LevelProposalLife the lapsed ones stay in their queue
+				if stored.FirstPart != 0 || !v.isUndecided(stored) { // below registry.LevelProposalLife the lapsed ones stay in their queue
 					return true
 				}
 				read++
@@ -116,9 +116,16 @@ func (p *Proposal) Outline() (verb string, body proto.Message) {
 	return p.proposed(func(string) string { return "" })
 }
 
-// Proposed is Outline with the free text, as Read returns it.
+// Proposed is Outline with the free text, as Read returns it, and with all parts of a list.
 func (v *View) Proposed(p *Proposal) (verb string, body proto.Message) {
-	return p.proposed(func(words string) string { return v.Read(textAbout(0, p.Subject, words)) })
+	verb, body = p.proposed(func(words string) string { return v.Read(textAbout(0, p.Subject, words)) })
+	parts, _ := core.LaterParts(v.tx, p.Proposal)
+	for _, part := range parts {
+		if _, more := history.Proposed(part); body != nil && more != nil {
+			proto.Merge(body, more)
+		}
+	}
+	return verb, body
 }
 
 func (p *Proposal) proposed(show func(words string) string) (verb string, body proto.Message) {

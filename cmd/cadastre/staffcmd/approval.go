@@ -12,6 +12,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/tomlfile"
 	"cadastre/registry"
@@ -175,9 +176,9 @@ It then stays on the list until it is undone: a hold until it is lifted, anythin
 			var decided []uint64
 			var lines []string
 			for _, number := range numbers {
-				// Each proposal gets its own time limit, because a proposal for a long list has
+				// Each proposal gets its own time limit, which is long because a list may have
 				// thousands of parts.
-				ctx, cancel := context.WithTimeout(cmd.Context(), cli.AdminTimeout)
+				ctx, cancel := context.WithTimeout(cmd.Context(), core.CallTimeout)
 				response, err := client.DecideProposal(ctx, &clusterpb.DecideProposalRequest{Number: number, Approve: approve, Reason: reason, Undone: undone})
 				cancel()
 				if err != nil {

@@ -23,6 +23,9 @@ import (
 // caseBatch is the number of names in one command.
 const caseBatch = 500
 
+// caseBatches returns the number of commands that carry count names.
+func caseBatches(count int) int { return (count + caseBatch - 1) / caseBatch }
+
 // NewCaseCommand returns the command "case".
 func NewCaseCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
@@ -145,12 +148,13 @@ func openCase(ctx context.Context, a *cli.App, client *cli.Client, open *fsmpb.C
 	}
 	added := len(fit)
 	present := given - len(fit)
-	send := client.Commit
+	var waiting cli.PendingProposals
+	list := cli.ListSender{Client: client, Parts: caseBatches(len(fit)), Waiting: &waiting}
+	send := list.Commit
 	open.Check = dryRun
 	if dryRun {
 		send = client.TryOne
 	}
-	var waiting cli.PendingProposals
 	for first := true; first || len(fit) > 0; first = false {
 		batch := min(len(fit), caseBatch)
 		open.Names = fit[:batch]

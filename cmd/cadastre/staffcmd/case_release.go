@@ -81,10 +81,11 @@ func releaseNames(ctx context.Context, a *cli.App, client *cli.Client, id string
 		return err
 	}
 	var waiting cli.PendingProposals
+	list := cli.ListSender{Client: client, Parts: caseBatches(len(names)), Waiting: &waiting}
 	sent := 0
 	for part := range slices.Chunk(names, caseBatch) {
-		_, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseRelease{CaseRelease: &fsmpb.CaseRelease{Id: id, Names: part}}})
-		if err != nil && !waiting.Collect(err) {
+		_, err := list.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseRelease{CaseRelease: &fsmpb.CaseRelease{Id: id, Names: part}}})
+		if err != nil {
 			if sent > 0 {
 				return fmt.Errorf("after %d of %d names: %w", sent, len(names), err)
 			}

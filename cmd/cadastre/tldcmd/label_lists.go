@@ -55,15 +55,16 @@ func sendBatches(ctx context.Context, a *cli.App, client *cli.Client, list *list
 	return a.PrintResult(map[string]any{"tld": list.tld, "labels": count}, fmt.Sprintf("%d labels %s under .%s.", count, done, list.tld))
 }
 
-// commitBatches sends one batch after another, and its error says how far it came. Batches that take a second person are added
-// to waiting. Each has the usual time limit. A long list takes more than that in all, so its ctx must have none.
+// commitBatches sends one batch after another, and its error says how far it came. If the list takes a second person, it is added
+// to waiting. Each batch has the usual time limit. A long list takes more than that in all, so its ctx must have none.
 func commitBatches(ctx context.Context, client *cli.Client, count int, reason string, waiting *cli.PendingProposals, command func(from, to int) *fsmpb.Command) error {
+	list := cli.ListSender{Client: client, Parts: labellist.BatchCount(count), Waiting: waiting}
 	for from, to := range labellist.Batches(count) {
 		c := command(from, to)
 		c.Reason = reason
-		if _, err := client.Commit(ctx, c); err != nil && !waiting.Collect(err) {
+		if _, err := list.Commit(ctx, c); err != nil {
 			if len(*waiting) > 0 {
-				return fmt.Errorf("%d of %d labels wait for a second person: %w", from, count, err)
+				return fmt.Errorf("only %d of %d labels were proposed; take back proposal %s, and send the list again: %w", from, count, strings.Join(*waiting, " "), err)
 			}
 			return fmt.Errorf("%d of %d labels are done: %w", from, count, err)
 		}
