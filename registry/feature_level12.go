@@ -56,6 +56,8 @@ const (
 	LevelGiftsApart uint32 = 12
 	// LevelSellerRules has a Greek seller, and a Dutch one without a bank account, declare EN 16931 alone.
 	LevelSellerRules uint32 = 12
+	// LevelStatementChoices remembers the currency and the encoding of a CSV statement with its columns.
+	LevelStatementChoices uint32 = 12
 )
 
 // The orders and payments of direct customers.

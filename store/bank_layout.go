@@ -7,12 +7,16 @@ type BankLayout struct {
 	// Columns are of the form FIELD=HEADING.
 	Columns                []string
 	DateOrder, DecimalMark string
+	// Currency and Encoding are kept from registry.LevelStatementChoices on.
+	Currency, Encoding string
 }
 
 func bankLayoutFields(f *fields, l *BankLayout) {
 	texts(f, 1, &l.Columns)
 	text(f, 2, &l.DateOrder)
 	text(f, 3, &l.DecimalMark)
+	text(f, 4, &l.Currency)
+	text(f, 5, &l.Encoding)
 }
 
 // BankLayout returns the layout of the last CSV statement with named columns. It is zero if there

@@ -39,6 +39,14 @@ func (tx *ReadTx) Customer(number uint64) (DirectCustomer, bool) {
 	return getRow(tx, tableCustomer.key().uint(number), func(value []byte) DirectCustomer { return readValue("customer", value, directCustomerFields) })
 }
 
+// CustomersBefore calls fn for the direct customers with a lower number, the newest first, until it
+// returns false.
+func (tx *ReadTx) CustomersBefore(number uint64, fn func(DirectCustomer) bool) {
+	tx.scanBack(tableCustomer.key(), tableCustomer.key().uint(number), func(_, value []byte) bool {
+		return fn(readValue("customer", value, directCustomerFields))
+	})
+}
+
 // PutCustomer writes a direct customer.
 func (tx *Tx) PutCustomer(c DirectCustomer) {
 	tx.set(tableCustomer.key().uint(c.Number), writeRow(&c, directCustomerFields))

@@ -4,6 +4,7 @@ import (
 	"bytes"
 
 	"github.com/cockroachdb/pebble/v2"
+	"google.golang.org/protobuf/encoding/protowire"
 
 	"cadastre/registry"
 )
@@ -59,14 +60,22 @@ func (tx *ReadTx) EachSponsoredName(sponsor registry.RegistrarID, fn func(name [
 	}
 }
 
-// EachContactText calls fn with the key, and the names, organisations and e-mail addresses, of the
-// contacts after the given key, until it returns false. With a sponsor it reads no other contacts.
-func (tx *ReadTx) EachContactText(sponsor registry.RegistrarID, after string, fn func(id []byte, texts [][]byte) bool) {
-	var texts [][]byte
+// ContactTexts are the values by which a contact is searched.
+type ContactTexts struct {
+	// Names has the names, organisations and e-mail addresses, and Places the streets, towns and
+	// postal codes.
+	Names, Places   [][]byte
+	Phone, Identity []byte
+}
+
+// EachContactText calls fn with the key and the texts of the contacts after the given key, until it
+// returns false. With a sponsor it reads no other contacts.
+func (tx *ReadTx) EachContactText(sponsor registry.RegistrarID, after string, fn func(id []byte, texts *ContactTexts) bool) {
+	texts := &ContactTexts{}
 	withIterator(tx, tableContact.key(), after, func(contacts *pebble.Iterator) {
 		visit := func() bool {
 			tx.recordRead()
-			texts = appendContactTexts(texts[:0], contacts.Value())
+			texts.read(contacts.Value())
 			return fn(contacts.Key()[1:], texts)
 		}
 		if sponsor == "" {
@@ -83,24 +92,49 @@ func (tx *ReadTx) EachContactText(sponsor registry.RegistrarID, after string, fn
 	})
 }
 
-// appendContactTexts picks fields of contactFields out of a row, without decoding the others.
-func appendContactTexts(texts [][]byte, row []byte) [][]byte {
-	const postal, name, organization, email, additionalEmail, address = 13, 2, 3, 16, 30, 1
+// read picks fields of contactFields out of a row, without decoding the others.
+func (t *ContactTexts) read(row []byte) {
+	const postal, voice, email, additionalEmail, identity = 13, 14, 16, 30, 561
+	*t = ContactTexts{Names: t.Names[:0], Places: t.Places[:0]}
 	d := decoder{b: row}
 	for d.next() {
 		switch d.num {
+		case postal:
+			t.readPostal(d.raw)
 		case email:
-			texts = append(texts, d.raw)
-		case postal, additionalEmail:
-			for part := (decoder{b: d.raw}); part.next(); {
-				if (d.num == postal && (part.num == name || part.num == organization)) || (d.num == additionalEmail && part.num == address) {
-					texts = append(texts, part.raw)
-				}
-			}
+			t.Names = append(t.Names, d.raw)
+		case additionalEmail:
+			t.Names = append(t.Names, rawField(d.raw, 1))
+		case voice:
+			t.Phone = rawField(d.raw, 1)
+		case identity:
+			t.Identity = rawField(d.raw, 3)
 		}
 	}
 	d.end("contact")
-	return texts
+}
+
+// readPostal picks fields of postalFields.
+func (t *ContactTexts) readPostal(message []byte) {
+	const name, organization, street, city, postalCode = 2, 3, 4, 5, 7
+	for d := (decoder{b: message}); d.next(); {
+		switch d.num {
+		case name, organization:
+			t.Names = append(t.Names, d.raw)
+		case street, city, postalCode:
+			t.Places = append(t.Places, d.raw)
+		}
+	}
+}
+
+// rawField returns the text with a number in a message, or nil if there is none.
+func rawField(message []byte, number protowire.Number) []byte {
+	for d := (decoder{b: message}); d.next(); {
+		if d.num == number {
+			return d.raw
+		}
+	}
+	return nil
 }
 
 // EachCaseID calls fn for the ids of all cases, in order, until it returns false.

@@ -181,7 +181,10 @@ func (f *File) readWithLayout(text string, o Options) error {
 		}
 	}
 	if len(o.Columns) > 0 {
-		f.Import.Layout = &fsmpb.BankLayout{DateOrder: o.DateOrder, DecimalMark: o.DecimalMark}
+		f.Import.Layout = &fsmpb.BankLayout{
+			DateOrder: o.DateOrder, DecimalMark: o.DecimalMark,
+			Currency: oneLine(strings.ToUpper(o.Currency), billing.MaxBankTextBytes), Encoding: oneLine(o.Encoding, billing.MaxBankTextBytes),
+		}
 		for _, column := range o.Columns {
 			f.Import.Layout.Columns = append(f.Import.Layout.Columns, oneLine(column, billing.MaxBankTextBytes))
 		}

@@ -24,6 +24,9 @@ func areNumbered(pairs []string) bool {
 
 // numberedCell returns what a row has in a field's column, "" if there is no such column.
 func (m *columnMap) numberedCell(cells []string, field string) string {
+	if len(m.headings[field]) == 0 {
+		return ""
+	}
 	number, _ := strconv.Atoi(m.headings[field][0]) // 0 for a field that is not named
 	if number < 1 || number > len(cells) {
 		return ""
@@ -31,17 +34,19 @@ func (m *columnMap) numberedCell(cells []string, field string) string {
 	return cells[number-1]
 }
 
+// isDay reports whether a cell has a date in either order, and not the next cells too.
+func isDay(cell string) bool {
+	_, dayFirst := parseDay(cell, "dmy")
+	_, monthFirst := parseDay(cell, "mdy")
+	return (dayFirst == nil || monthFirst == nil) && !strings.ContainsAny(cell, ";|\t")
+}
+
 // openNumbered reads up to the first payment of a file without headings.
 func (m *columnMap) openNumbered(text string) (*rowfile.Table, error) {
 	if _, missing := m.places(m.named); len(missing) > 0 {
 		return nil, fmt.Errorf("the table lacks %s: give it as FIELD=NUMBER", strings.Join(missing, ", "))
 	}
-	hasDate := func(cells []string) bool {
-		date := m.numberedCell(cells, "date")
-		_, dayFirst := parseDay(date, "dmy")
-		_, monthFirst := parseDay(date, "mdy")
-		return (dayFirst == nil || monthFirst == nil) && len(cells) > 1 && !strings.ContainsAny(date, ";|\t")
-	}
+	hasDate := func(cells []string) bool { return isDay(m.numberedCell(cells, "date")) && len(cells) > 1 }
 	hasAmount := func(cells []string) bool {
 		amounts := m.numberedCell(cells, "amount") + m.numberedCell(cells, "credit") + m.numberedCell(cells, "debit")
 		return strings.ContainsAny(amounts, "0123456789")

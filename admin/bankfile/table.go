@@ -27,15 +27,20 @@ type columnMap struct {
 }
 
 // parseColumns reads pairs of the form FIELD=HEADING. For a field without a pair, the heading is
-// the field's own name.
+// the field's own name. A pair without a heading says that the field has no column.
 func parseColumns(pairs []string) (*columnMap, error) {
 	m := &columnMap{headings: map[string][]string{}}
+	isAbsent := map[string]bool{}
 	for _, pair := range pairs {
 		field, heading, _ := strings.Cut(pair, "=")
 		field = strings.ToLower(strings.TrimSpace(field))
 		heading = strings.TrimSpace(heading)
-		if !slices.Contains(Fields(), field) || heading == "" {
+		if !slices.Contains(Fields(), field) || !strings.Contains(pair, "=") {
 			return nil, fmt.Errorf("the column %.80q is not FIELD=HEADING with one of the fields %s", pair, strings.Join(Fields(), ", "))
+		}
+		if heading == "" {
+			isAbsent[field] = true
+			continue
 		}
 		if len(m.headings[field]) > 0 && field != "text" {
 			return nil, fmt.Errorf("two columns are named for %s, and only text can have several", field)
@@ -43,7 +48,7 @@ func parseColumns(pairs []string) (*columnMap, error) {
 		m.headings[field], m.named = append(m.headings[field], heading), append(m.named, heading)
 	}
 	for _, field := range Fields() {
-		if len(m.headings[field]) == 0 && indexOf(m.named, field) < 0 {
+		if len(m.headings[field]) == 0 && indexOf(m.named, field) < 0 && !isAbsent[field] {
 			m.headings[field] = []string{field}
 		}
 	}

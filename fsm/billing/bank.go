@@ -497,6 +497,8 @@ func billingImport(ctx *core.Context, customers Customers, c *fsmpb.BillingImpor
 			Columns:     layout.GetColumns(),
 			DateOrder:   layout.GetDateOrder(),
 			DecimalMark: layout.GetDecimalMark(),
+			Currency:    layout.GetCurrency(),
+			Encoding:    layout.GetEncoding(),
 		})
 	}
 	return result, nil

@@ -22,6 +22,8 @@ func checkBillingImport(k *core.Checker, c *fsmpb.BillingImport) {
 	k.Count("columns", len(layout.GetColumns()), maxColumns)
 	k.OptionalLine("columns", layout.GetDateOrder())
 	k.OptionalLine("columns", layout.GetDecimalMark())
+	k.OptionalLine("currency", layout.GetCurrency())
+	k.OptionalLine("encoding", layout.GetEncoding())
 	for _, column := range layout.GetColumns() {
 		k.OptionalLine("columns", column)
 	}

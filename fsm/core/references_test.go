@@ -51,7 +51,7 @@ const plainFields = `
 	BillingTaxChange.from BillingSettings.count_tax_from,tax_currency BillingExchangeRate.month,currency,rate RecoveredInvoice.tax_currency,exchange_rate
 	BillingBankAccount.currency,iban,bic BillingClose.month RecoveredInvoice.currency,month,text
 	BankPayment.day,currency,reference,creditor_references,payer,text,other_references,account BankDay.account,currency,day BillingImport.accepted_account
-	BankLayout.columns,date_order,decimal_mark
+	BankLayout.columns,date_order,decimal_mark,currency,encoding
 	TLDPolicy.roid_suffix,currency,reserved_labels,soa_mname,soa_rname,idn_tables,idn_custom_tables,required_contacts,required_fields
 	TLDPolicy.registrant_countries,local_contact,registrant_kinds,verify_fields,mail_registrants,mail_language,direct_payment_link,portal_payment
 	PremiumName.class PriceChange.class Promotion.name,operations TTLBounds.type LaunchPhaseName.type,name SigningPolicy.parent_server

@@ -5508,9 +5508,12 @@ func (x *BillingImport) GetLayout() *BankLayout {
 type BankLayout struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Of the form FIELD=HEADING.
-	Columns       []string `protobuf:"bytes,1,rep,name=columns,proto3" json:"columns,omitempty"`
-	DateOrder     string   `protobuf:"bytes,2,opt,name=date_order,json=dateOrder,proto3" json:"date_order,omitempty"`
-	DecimalMark   string   `protobuf:"bytes,3,opt,name=decimal_mark,json=decimalMark,proto3" json:"decimal_mark,omitempty"`
+	Columns     []string `protobuf:"bytes,1,rep,name=columns,proto3" json:"columns,omitempty"`
+	DateOrder   string   `protobuf:"bytes,2,opt,name=date_order,json=dateOrder,proto3" json:"date_order,omitempty"`
+	DecimalMark string   `protobuf:"bytes,3,opt,name=decimal_mark,json=decimalMark,proto3" json:"decimal_mark,omitempty"`
+	// From level 12 on.
+	Currency      string `protobuf:"bytes,4,opt,name=currency,proto3" json:"currency,omitempty"`
+	Encoding      string `protobuf:"bytes,5,opt,name=encoding,proto3" json:"encoding,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5562,6 +5565,20 @@ func (x *BankLayout) GetDateOrder() string {
 func (x *BankLayout) GetDecimalMark() string {
 	if x != nil {
 		return x.DecimalMark
+	}
+	return ""
+}
+
+func (x *BankLayout) GetCurrency() string {
+	if x != nil {
+		return x.Currency
+	}
+	return ""
+}
+
+func (x *BankLayout) GetEncoding() string {
+	if x != nil {
+		return x.Encoding
 	}
 	return ""
 }
@@ -26679,13 +26696,15 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\bpayments\x18\x01 \x03(\v2\x1c.cadastre.fsm.v1.BankPaymentR\bpayments\x12,\n" +
 	"\x04days\x18\x02 \x03(\v2\x18.cadastre.fsm.v1.BankDayR\x04days\x12)\n" +
 	"\x10accepted_account\x18\x03 \x01(\tR\x0facceptedAccount\x123\n" +
-	"\x06layout\x18\x04 \x01(\v2\x1b.cadastre.fsm.v1.BankLayoutR\x06layout\"h\n" +
+	"\x06layout\x18\x04 \x01(\v2\x1b.cadastre.fsm.v1.BankLayoutR\x06layout\"\xa0\x01\n" +
 	"\n" +
 	"BankLayout\x12\x18\n" +
 	"\acolumns\x18\x01 \x03(\tR\acolumns\x12\x1d\n" +
 	"\n" +
 	"date_order\x18\x02 \x01(\tR\tdateOrder\x12!\n" +
-	"\fdecimal_mark\x18\x03 \x01(\tR\vdecimalMark\"\xaf\x01\n" +
+	"\fdecimal_mark\x18\x03 \x01(\tR\vdecimalMark\x12\x1a\n" +
+	"\bcurrency\x18\x04 \x01(\tR\bcurrency\x12\x1a\n" +
+	"\bencoding\x18\x05 \x01(\tR\bencoding\"\xaf\x01\n" +
 	"\aBankDay\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x1a\n" +
 	"\bcurrency\x18\x02 \x01(\tR\bcurrency\x12\x10\n" +

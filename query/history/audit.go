@@ -6,6 +6,7 @@ import (
 	"iter"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"cadastre/registry"
@@ -76,7 +77,8 @@ func (q *Query) asksFor(c *store.Change) bool {
 	if q.Object != "" && ((!c.At.After(q.Since) && !q.Since.IsZero()) || (c.At.After(q.Until) && !q.Until.IsZero())) {
 		return false
 	}
-	return (q.Actor == "" || q.Actor == c.Actor || q.Actor == c.Person || q.Actor == registry.ParseAgent(c.Person).Staff) &&
+	is := func(actor string) bool { return strings.EqualFold(q.Actor, actor) }
+	return (q.Actor == "" || is(c.Actor) || is(c.Person) || is(registry.ParseAgent(c.Person).Staff)) &&
 		(q.Kind == 0 || q.Kind == c.Kind) && (!q.OfCluster || c.Kind == 0) &&
 		(q.Node == "" || q.Node == c.Node)
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -24,6 +26,8 @@ const (
 	// maxRecentLooks is the number of the latest entries of the disclosure log that are searched
 	// for such an access.
 	maxRecentLooks = 1000
+	// maxRecordsAtOnce lets the records of one page of a list take one round trip.
+	maxRecordsAtOnce = 64
 	// recordTimeout makes a read give up on a cluster without a leader long before the read's own
 	// deadline.
 	recordTimeout = 5 * time.Second
@@ -62,6 +66,34 @@ func RecentLook(tx *store.ReadTx, staff string, c *registry.Contact) Look {
 		return Look{contact: c.ID.Key()}
 	}
 	return Look{}
+}
+
+// Sight is what one record of the disclosure log says that its reader has seen, and why.
+type Sight struct {
+	Kind         registry.ObjectKind
+	Key, Purpose string
+}
+
+// RecordAll records that the reader sees the present data of several objects, as on a page of a
+// list. A record counts for LookLasts, so that filtering and reloading do not fill the log.
+func (r *Reader) RecordAll(ctx context.Context, tx *store.ReadTx, sights []Sight) error {
+	isRecorded := map[Sight]bool{}
+	for _, d := range tx.Disclosures("", 0, maxRecentLooks) {
+		if d.GrantID == "" && d.Requester == r.Staff && tx.Now().Sub(d.At) < LookLasts {
+			isRecorded[Sight{d.Kind, d.Key, d.Purpose}] = true
+		}
+	}
+	var all errgroup.Group
+	all.SetLimit(maxRecordsAtOnce)
+	for _, sight := range sights {
+		if !isRecorded[sight] {
+			isRecorded[sight] = true
+			reader := *r
+			reader.Purpose = sight.Purpose
+			all.Go(func() error { return reader.Record(ctx, sight.Kind, sight.Key, registry.ViaStatus) })
+		}
+	}
+	return all.Wait()
 }
 
 // KeyOfLook returns the key under which a look at a contact is recorded. An id stands for the last

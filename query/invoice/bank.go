@@ -198,6 +198,7 @@ type ImportPlan struct {
 	LastDay      string           `json:"last_day,omitempty" doc:"The latest day that a statement can have by now."`
 
 	KeepsAccounts bool     `json:"keeps_accounts,omitempty" doc:"It also stores each statement with its account."`
+	KeepsChoices  bool     `json:"keeps_choices,omitempty" doc:"It also remembers the currency and the encoding of a CSV file."`
 	Account       string   `json:"account,omitempty" doc:"The account that was found for a CSV file which names none, unless the billing settings have just that one."`
 	Moves         []string `json:"moves,omitempty" doc:"The statements that were stored with another account, and go to the one that was named."`
 	DaysToCome    []string `json:"days_to_come,omitempty" doc:"The days of closing balances that are not recorded, because they are after last_day."`
@@ -230,6 +231,7 @@ func PlanImport(tx *store.ReadTx, c *fsmpb.BillingImport) (*ImportPlan, error) {
 		LastDay: tx.Calendar().Day(tx.Now()).AddDate(0, 0, 1).Format(time.DateOnly),
 	}
 	plan.KeepsAccounts = tx.FeatureLevel() >= registry.LevelStatementAccount
+	plan.KeepsChoices = tx.FeatureLevel() >= registry.LevelStatementChoices
 	var err error
 	if plan.LeftOut, err = leftOutAccounts(tx, c); err != nil {
 		return nil, err
@@ -282,6 +284,9 @@ func (p *ImportPlan) accepted(file *fsmpb.BillingImport) *fsmpb.BillingImport {
 		for _, payment := range c.GetPayments() {
 			payment.UnnamedId = nil
 		}
+	}
+	if !p.KeepsChoices && c.Layout != nil {
+		c.Layout.Currency, c.Layout.Encoding = "", ""
 	}
 	if !p.HasCustomers {
 		c.Layout = nil

@@ -13,25 +13,27 @@ import (
 // namesPerRow is the number of names that are compared in the time that reading one row takes.
 const namesPerRow = 10
 
-// NamePart is a text that domain names may contain.
+// NamePart is a text whose words domain names may contain.
 type NamePart struct {
-	text []byte
+	words [][]byte
 	// hasDot is set if the text has a dot, and is therefore looked for in the whole name. Any other text
 	// is looked for in the first label only, since every name contains its TLD.
 	hasDot bool
-	// isPlain is set for ASCII without a dot. A label contains such a text only if its A-label does too.
-	isPlain bool
+	// isPlain is set for ASCII, which also finds letters with accents. isEncoded is set for a part of
+	// an A-label, which is looked for in names as they are stored.
+	isPlain, isEncoded bool
 }
 
 // ParseNamePart reads a part of a name as people type it, and reports whether any name can contain it.
 func ParseNamePart(typed string) (*NamePart, bool) {
 	text := strings.TrimSuffix(idn.MapTyped(strings.TrimSpace(typed)), ".")
 	part := &NamePart{
-		text:    []byte(text),
-		hasDot:  strings.Contains(text, "."),
-		isPlain: !strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf || r == '.' }),
+		words:     bytes.Fields([]byte(text)),
+		hasDot:    strings.Contains(text, "."),
+		isPlain:   isASCII(text),
+		isEncoded: strings.Contains(text, idn.Prefix),
 	}
-	isValid := text != "" && !strings.ContainsFunc(text, isForbiddenInNames)
+	isValid := len(part.words) > 0 && !bytes.ContainsFunc(bytes.Join(part.words, nil), isForbiddenInNames)
 	return part, isValid
 }
 
@@ -42,19 +44,27 @@ func isForbiddenInNames(r rune) bool {
 	return r < utf8.RuneSelf && !isLetter && !isDigit && r != '-' && r != '.'
 }
 
-// Index returns the position of the part in a stored name or in its Unicode form, or -1 if it is not there.
+// Index returns the position of the first word in the form of the name that is compared, or -1 if
+// the name lacks one of the words.
 func (p *NamePart) Index(name []byte) int {
 	if dot := bytes.IndexByte(name, '.'); dot >= 0 && !p.hasDot {
 		name = name[:dot]
 	}
 	isEncoded := bytes.HasPrefix(name, []byte(idn.Prefix)) || (p.hasDot && bytes.Contains(name, []byte("."+idn.Prefix)))
-	if isEncoded && !bytes.Contains(p.text, []byte(idn.Prefix)) {
-		if p.isPlain && !bytes.Contains(name, p.text) {
+	if isEncoded && !p.isEncoded {
+		written := idn.DisplayValid(string(name))
+		if p.isPlain {
+			written = WithoutAccents(written)
+		}
+		name = []byte(written)
+	}
+	at := bytes.Index(name, p.words[0])
+	for _, word := range p.words[1:] {
+		if at < 0 || !bytes.Contains(name, word) {
 			return -1
 		}
-		name = []byte(idn.DisplayValid(string(name)))
 	}
-	return bytes.Index(name, p.text)
+	return at
 }
 
 // isIn reports whether the name contains the part. Every name contains the nil part.

@@ -12,7 +12,9 @@ import (
 type Prefix struct {
 	// written is the beginning of the Unicode form; it is empty if the ranges hold only matches.
 	written string
-	ranges  []Range
+	// ignoresAccents compares written with the names without their accents.
+	ignoresAccents bool
+	ranges         []Range
 }
 
 // Range stands for the stored names or ids that begin with it.
@@ -60,6 +62,21 @@ func NamePrefix(typed string) Prefix {
 	return p
 }
 
+// LooseNamePrefix is like NamePrefix, but a label that is typed without accents also finds those that
+// have some. That reads all internationalised names.
+func LooseNamePrefix(typed string) Prefix {
+	p := NamePrefix(typed)
+	if p.written == "" || !isASCII(p.written) || strings.Contains(p.written, ".") {
+		return p
+	}
+	p.ignoresAccents = true
+	plain, encoded := Range(p.written), Range(idn.Prefix)
+	if !plain.Has(idn.Prefix) {
+		p.ranges = []Range{min(plain, encoded), max(plain, encoded)}
+	}
+	return p
+}
+
 // Ranges returns where the matches are stored, in ascending order and without overlap.
 func (p Prefix) Ranges() []Range {
 	if p.isEmpty() {
@@ -71,7 +88,11 @@ func (p Prefix) Ranges() []Range {
 // Matches reports whether a stored name or id begins with the prefix.
 func (p Prefix) Matches(name string) bool {
 	isInRange := p.isEmpty() || slices.ContainsFunc(p.ranges, func(r Range) bool { return r.Has(name) })
-	return isInRange && (p.written == "" || strings.HasPrefix(writtenForm(name), p.written))
+	if !isInRange || p.written == "" {
+		return isInRange
+	}
+	written := writtenForm(name)
+	return strings.HasPrefix(written, p.written) || (p.ignoresAccents && strings.HasPrefix(WithoutAccents(written), p.written))
 }
 
 func (p Prefix) isEmpty() bool { return len(p.ranges) == 0 }

@@ -18,6 +18,9 @@ const (
 	// maxScannedContacts limits the contacts that one search reads. That many take about half a
 	// second.
 	maxScannedContacts = 1_000_000
+	// placeCursor is the prefix of a cursor that continues a search by address. Like pastCursor, it
+	// is longer than a contact id.
+	placeCursor = "by-their-address-after:"
 	// maxListedUses and maxCountedUses limit the domain names that are listed and counted for a
 	// contact.
 	maxListedUses, maxCountedUses = 3, 50
@@ -62,35 +65,55 @@ func UsesOf(tx *store.ReadTx, id registry.ContactID, registrar registry.Registra
 	return uses
 }
 
-func (q *Query) findContacts(ctx context.Context, tx *store.ReadTx, r *Result) error {
-	wanted := newWords(q.Text)
+// Contacts returns up to limit contacts of a sponsor, or of all for "", that a text finds, and the
+// cursor with which a further call continues. It records nothing, so a caller who shows them to
+// staff must do that.
+//
+// Addresses count only if the text finds no name, e-mail address or number. Otherwise all who live
+// in Bergen would hide the few who are called Berg.
+func Contacts(ctx context.Context, tx *store.ReadTx, sponsor registry.RegistrarID, text, after string, limit int) (ids []registry.ContactID, next string) {
+	wanted, number := newWords(text), typedNumber(text)
 	if len(wanted.words) == 0 {
+		return nil, ""
+	}
+	after, isByPlace := strings.CutPrefix(after, placeCursor)
+	var residents []registry.ContactID
+	read := 0
+	tx.EachContactText(sponsor, after, func(id []byte, texts *store.ContactTexts) bool {
+		switch {
+		case wanted.areIn(texts.Names) || (number != "" && isNumberOf(number, string(texts.Identity), string(texts.Phone))):
+			ids = append(ids, registry.ContactID(id))
+		case (after == "" || isByPlace) && len(ids) == 0 && len(residents) <= limit && wanted.areInWith(texts.Places):
+			residents = append(residents, registry.ContactID(id))
+		}
+		if read++; read == maxScannedContacts {
+			next = string(id)
+		}
+		isFull := len(ids) > limit || (isByPlace && len(residents) > limit)
+		return !isFull && next == "" && (read%contextInterval != 0 || ctx.Err() == nil)
+	})
+	prefix := ""
+	if len(ids) == 0 && (after == "" || isByPlace) {
+		ids, prefix = residents, placeCursor
+	}
+	if len(ids) > limit {
+		ids, next = ids[:limit], string(ids[limit-1])
+	}
+	if next == "" {
+		return ids, ""
+	}
+	return ids, prefix + next
+}
+
+func (q *Query) findContacts(ctx context.Context, tx *store.ReadTx, r *Result) error {
+	if len(newWords(q.Text).words) == 0 {
 		return nil
 	}
 	if from, isOfPast := strings.CutPrefix(q.After, pastCursor); isOfPast {
 		return q.findPastContacts(ctx, tx, from, r)
 	}
 	var ids []registry.ContactID
-	read := 0
-	limit := maxScannedContacts
-	number := typedNumber(q.Text)
-	if number != "" {
-		limit = maxDecodedContacts
-	}
-	tx.EachContactText(q.Person.Registrar, q.After, func(id []byte, texts [][]byte) bool {
-		if wanted.areIn(texts) || (number != "" && hasNumberNow(tx, registry.ContactID(id), number)) {
-			if len(ids) == maxContacts {
-				r.NextContacts = string(ids[maxContacts-1])
-				return false
-			}
-			ids = append(ids, registry.ContactID(id))
-		}
-		if read++; read == limit {
-			r.NextContacts = string(id)
-			return false
-		}
-		return read%contextInterval != 0 || ctx.Err() == nil
-	})
+	ids, r.NextContacts = Contacts(ctx, tx, q.Person.Registrar, q.Text, q.After, maxContacts)
 	for _, id := range ids {
 		if c, found := tx.Contact(id); found {
 			r.Contacts = append(r.Contacts, FoundContact{ID: string(c.ID), Sponsor: string(c.Sponsor), Uses: UsesOf(tx, c.ID, q.Person.Registrar),

@@ -1,20 +1,10 @@
 package search
 
-import (
-	"strings"
+import "strings"
 
-	"cadastre/registry"
-	"cadastre/store"
-)
-
-const (
-	// minNumberDigits is the least number of digits in a search for a number. With fewer, a search
-	// would find many unrelated people.
-	minNumberDigits = 6
-	// maxDecodedContacts limits the contacts that a search for a number reads, because such a
-	// search decodes each contact whole.
-	maxDecodedContacts = 100_000
-)
+// minNumberDigits is the least number of digits in a search for a number. With fewer, a search would
+// find many unrelated people.
+const minNumberDigits = 6
 
 // plainNumber returns the text in lower case and without the punctuation of numbers.
 func plainNumber(text string) string {
@@ -38,16 +28,11 @@ func typedNumber(text string) string {
 	if digits < minNumberDigits || strings.Contains(text, "@") {
 		return ""
 	}
-	return plainNumber(text)
+	return plainNumber(strings.Replace(text, "(0)", "", 1)) // the zero that is dialled only within the country
 }
 
-func hasNumberNow(tx *store.ReadTx, id registry.ContactID, number string) bool {
-	c, found := tx.Contact(id)
-	return found && hasNumber(c, number)
-}
-
-// hasNumber reports whether the number is the contact's identity number or ends its telephone number.
-func hasNumber(c *registry.Contact, number string) bool {
+// isNumberOf reports whether the number is a contact's identity number or ends its telephone number.
+func isNumberOf(number, identity, phone string) bool {
 	dialled := strings.TrimLeft(number, "0")
-	return plainNumber(c.Identity.Number) == number || (len(dialled) >= minNumberDigits && strings.HasSuffix(plainNumber(c.Voice.Number), dialled))
+	return plainNumber(identity) == number || (len(dialled) >= minNumberDigits && strings.HasSuffix(plainNumber(phone), dialled))
 }

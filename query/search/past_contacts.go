@@ -49,7 +49,7 @@ func (q *Query) findPastContacts(ctx context.Context, tx *store.ReadTx, fromID s
 		texts = slices.DeleteFunc(texts, func(text []byte) bool {
 			return string(text) == registry.ErasedText || string(text) == registry.ErasedEmail
 		})
-		return wanted.areIn(texts) || (number != "" && hasNumber(c, number))
+		return wanted.areIn(texts) || (number != "" && isNumberOf(number, c.Identity.Number, c.Voice.Number))
 	}
 	read := 0
 	lastID := ""

@@ -1,6 +1,6 @@
 // Package search finds domains by a part of their name, contacts by the words of their names,
-// organisations and e-mail addresses, and the prices of free names. It scans the state and keeps no
-// index, so searching adds no cost to writes, and there is no copy of personal data to erase.
+// organisations and addresses, and the prices of free names. It scans the state and keeps no index,
+// so searching adds no cost to writes, and there is no copy of personal data to erase.
 //
 // Start with search.go.
 package search
@@ -52,7 +52,7 @@ type Result struct {
 	DomainCount      int            `json:"domain_count" doc:"How many names contain the text."`
 	IsCountPartial   bool           `json:"domain_count_is_partial" doc:"The search stopped before the last name. A list of domains with the filter contains has all."`
 	SearchedContacts bool           `json:"searched_contacts" doc:"It is false for staff who lack the role support for all TLDs."`
-	Contacts         []FoundContact `json:"contacts" doc:"The contacts whose names, organisations or e-mail addresses have all words of the text, or whose identity or telephone number it is, by id."`
+	Contacts         []FoundContact `json:"contacts" doc:"The contacts whose names, organisations or e-mail addresses have all words of the text, or whose identity or telephone number it is, by id. If there are none, streets, towns and postal codes count too."`
 	PastContacts     []PastContact  `json:"past_contacts,omitempty" doc:"For staff: the deleted contacts that the text finds, and those that it finds only in earlier versions. They follow the last of the contacts."`
 	SiteRequests     []string       `json:"site_requests,omitempty" doc:"For staff: the references of the requests on the site that have the text as their e-mail address, and have led to no contact."`
 	NextContacts     string         `json:"next,omitempty" doc:"Pass this as after to search the further contacts."`
@@ -74,6 +74,7 @@ func (q *Query) Run(ctx context.Context, tx *store.ReadTx) (*Result, error) {
 			Code: registry.CodeParameterSyntax, Field: "q", Reason: fmt.Sprintf("a search needs a text of 1 to %d bytes in UTF-8", maxTextBytes),
 		}
 	}
+	q.Text = Pasted(q.Text)
 	r := &Result{Domains: []FoundDomain{}, Contacts: []FoundContact{}, Free: []Offer{}}
 	if q.After == "" {
 		q.findDomains(ctx, tx, r)

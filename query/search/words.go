@@ -2,10 +2,11 @@ package search
 
 import (
 	"bytes"
+	"slices"
+	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
-
+	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 )
@@ -13,6 +14,8 @@ import (
 // words matches texts in which each word of a search begins a word, whatever the case and accents.
 type words struct {
 	words [][]byte
+	// joined has the words without spaces.
+	joined []byte
 	// folded is the buffer for the texts of one contact.
 	folded []byte
 	// letters caches how characters are folded, each at the index of its code point modulo the
@@ -28,24 +31,72 @@ type letter struct {
 
 func newWords(text string) *words {
 	w := &words{}
-	w.words = bytes.FieldsFunc(w.appendFolded(nil, []byte(text)), func(r rune) bool { return r <= ' ' || r == ',' })
+	for word := range bytes.FieldsFuncSeq(w.appendFolded(nil, []byte(text)), func(r rune) bool { return r <= ' ' || r == ',' }) {
+		if word = bytes.TrimRight(word, "."); len(word) > 0 { // as after an initial
+			w.words = append(w.words, word)
+		}
+	}
+	w.joined = bytes.Join(w.words, nil)
 	return w
+}
+
+// Matcher returns a function that reports whether each word of the search begins a word of the
+// texts, whatever the case and accents. The function is not safe for concurrent use.
+func Matcher(search string) func(texts ...string) bool {
+	w := newWords(search)
+	return func(texts ...string) bool { return w.areIn([][]byte{[]byte(strings.Join(texts, " "))}) }
 }
 
 func (w *words) areIn(texts [][]byte) bool {
 	w.folded = w.folded[:0]
+	w.add(texts)
+	if bytes.Contains(w.folded, []byte(idn.Prefix)) { // the domain of an e-mail address is found in both forms
+		w.add([][]byte{[]byte(idn.DisplayText(string(w.folded)))})
+	}
+	return w.areInFolded()
+}
+
+// areInWith is areIn for the texts of its last call together with the parts of an address.
+func (w *words) areInWith(places [][]byte) bool {
+	w.add(places)
+	return w.areInFolded() || slices.ContainsFunc(places, w.spell)
+}
+
+func (w *words) add(texts [][]byte) {
 	for _, text := range texts {
 		w.folded = append(w.appendFolded(w.folded, text), ' ')
 	}
-	if bytes.Contains(w.folded, []byte(idn.Prefix)) { // the domain of an e-mail address is found in both forms
-		w.folded = w.appendFolded(w.folded, []byte(idn.DisplayText(string(w.folded))))
-	}
+}
+
+func (w *words) areInFolded() bool {
 	for _, word := range w.words {
 		if !beginsWord(w.folded, word) {
 			return false
 		}
 	}
 	return true
+}
+
+// spell reports whether the words are the text but for spaces and case, as "6811AB" is "6811 ab".
+func (w *words) spell(text []byte) bool {
+	rest := w.joined
+	for _, c := range text {
+		if c == ' ' {
+			continue
+		}
+		if len(rest) == 0 || rest[0] != lower(c) {
+			return false
+		}
+		rest = rest[1:]
+	}
+	return len(rest) == 0
+}
+
+func lower(c byte) byte {
+	if c >= 'A' && c <= 'Z' {
+		return c + 'a' - 'A'
+	}
+	return c
 }
 
 // beginsWord reports whether word occurs in text other than in the middle of a run of ASCII letters
@@ -65,45 +116,28 @@ func beginsWord(text, word []byte) bool {
 
 // appendFolded appends the text in lower case and without accents.
 func (w *words) appendFolded(folded, text []byte) []byte {
-	for at := 0; at < len(text); {
-		if c := text[at]; c < utf8.RuneSelf && c != '`' {
-			if c >= 'A' && c <= 'Z' {
-				c += 'a' - 'A'
+	for len(text) > 0 {
+		// Most texts are ASCII, and so are copied at once and changed in place.
+		start, plain := len(folded), 0
+		folded = append(folded, text...)
+		for copied := folded[start:]; plain < len(copied) && copied[plain] < utf8.RuneSelf && copied[plain] != '`'; plain++ {
+			copied[plain] = lower(copied[plain])
+		}
+		folded, text = folded[:start+plain], text[plain:]
+		for len(text) > 0 && (text[0] >= utf8.RuneSelf || text[0] == '`') {
+			r, size := utf8.DecodeRune(text)
+			known := &w.letters[int(r)%len(w.letters)]
+			if known.typed != r {
+				*known = letter{r, foldLetter(r)}
 			}
-			folded = append(folded, c)
-			at = at + 1
-			continue
+			folded, text = append(folded, known.folded...), text[size:]
 		}
-		r, size := utf8.DecodeRune(text[at:])
-		known := &w.letters[int(r)%len(w.letters)]
-		if known.typed != r {
-			*known = letter{r, foldLetter(r)}
-		}
-		folded = append(folded, known.folded...)
-		at = at + size
 	}
 	return folded
 }
 
-// plainLetters maps the Latin letters that Unicode does not decompose to what people type for them
-// in other countries.
-var plainLetters = map[rune]string{'ß': "ss", 'æ': "ae", 'œ': "oe", 'ø': "o", 'ł': "l", 'đ': "d", 'ð': "d", 'þ': "th", 'ı': "i", 'ħ': "h"}
-
 func foldLetter(typed rune) string {
-	const firstAccent, lastAccent = 0x300, 0x36f
-	var folded []byte
 	// the zeros protect a blank, which FoldName keeps only between other characters
 	text := registry.FoldName("0" + string(typed) + "0")
-	for _, r := range norm.NFD.String(text[1 : len(text)-1]) {
-		switch {
-		case r < utf8.RuneSelf:
-			folded = append(folded, byte(r))
-		case r >= firstAccent && r <= lastAccent:
-		case plainLetters[r] != "":
-			folded = append(folded, plainLetters[r]...)
-		default:
-			folded = utf8.AppendRune(folded, r)
-		}
-	}
-	return string(folded)
+	return listing.WithoutAccents(text[1 : len(text)-1])
 }

@@ -13,6 +13,7 @@ func TestWords(t *testing.T) {
 	for text, want := range map[string]bool{
 		"zoe": true, "ZOË": true, "Zoe\u0308": true, "weiss": true, "o'brien": true, "Weiß, Zoë": true, "lodz bank": true, "ban": true, "太郎": true,
 		"z.obrien+home@mail.example": true, "@mail.example": true, "mail.example": true, "zoe bank": true,
+		"Z. Weiß": true, "bank s.a.": true, "Q. Weiß": false,
 		"ismail": true, "петр": true, "οδος": true, "o`brien": true, "ＺＯＥ\u3000bank": true, "\u7c71": false, // it shares its place in letters with 山
 		"oe": false, "ank": false, "zoe smith": false, "weisslodz": false, "ail.example": false, "obrien@mail.example": false,
 	} {
@@ -48,4 +49,25 @@ func TestAddressIsFoundInBothForms(t *testing.T) {
 			t.Errorf("%s: want %t", typed, want)
 		}
 	}
+}
+
+func TestPasted(t *testing.T) {
+	for text, want := range map[string]string{
+		"https://www.mill.example:8443/a?b=c": "www.mill.example", "www.mill.example/contact": "www.mill.example", "mill.example/": "mill.example",
+		"Anna van der Berg <Anna.Berg@mail.test>": "Anna.Berg@mail.test", "mailto:anna@mail.test": "anna@mail.test",
+		"12.3/2027": "12.3/2027", "Hauptstr. 3/4": "Hauptstr. 3/4", "030/1234567": "030/1234567", "a < b": "a < b", "2001:db8::1": "2001:db8::1",
+	} {
+		if got := Pasted(text); got != want {
+			t.Errorf("%q: got %q, want %q", text, got, want)
+		}
+	}
+}
+
+func FuzzPasted(f *testing.F) {
+	f.Add("Anna <https://a.example/b>")
+	f.Fuzz(func(t *testing.T, text string) {
+		if got := Pasted(text); len(got) > len(text) {
+			t.Errorf("%q becomes %q", text, got)
+		}
+	})
 }

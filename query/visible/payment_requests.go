@@ -38,6 +38,8 @@ type RequestFilter struct {
 	Show string
 	// After is the cursor of the last request of the page before.
 	After string
+	// Keeps, if set, must be true for a request too.
+	Keeps func(*registry.PaymentRequest) bool
 }
 
 // PaymentRequests yields requests with their cursors. Only staff of all TLDs see any.
@@ -68,7 +70,7 @@ func (v *View) PaymentRequests(f RequestFilter) (iter.Seq2[string, *registry.Pay
 			switch {
 			case !v.seesAllTLDs() || v.viewer.ctx.Err() != nil || (f.Show == RequestsOverdue && !isDebt && !slices.ContainsFunc(p.Items, hasExpired)):
 				return false
-			case list == store.HeldRequests && len(house.WaitsOf(v.tx, p)) == 0:
+			case f.Keeps != nil && !f.Keeps(p), list == store.HeldRequests && len(house.WaitsOf(v.tx, p)) == 0:
 				return true
 			case list != store.OpenRequests || isDebt:
 				return yield(cursor, p)

@@ -1,0 +1,143 @@
+package visible
+
+import (
+	"cmp"
+	"iter"
+
+	"cadastre/query/history"
+	"cadastre/query/invoice"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Who is the name of a direct customer. Only View.Names gives it, after recording the look. The
+// zero value is nobody, or somebody whom the viewer may not see.
+type Who struct {
+	name  string
+	sight history.Sight
+}
+
+// SeesCustomers reports whether the viewer gets the names of direct customers.
+func (v *View) SeesCustomers() bool { return v.seesNames() }
+
+// Matches reports whether the name passes a filter. The caller must then record the look with
+// View.Names, even if it does not show the name.
+func (w Who) Matches(filter func(texts ...string) bool) bool { return w.name != "" && filter(w.name) }
+
+// Names records that the viewer sees the names, and returns them. It has "" for each zero value.
+func (v *View) Names(all []Who, purpose string) ([]string, error) {
+	names := make([]string, len(all))
+	var sights []history.Sight
+	for i, who := range all {
+		if names[i] = who.name; who.name != "" {
+			who.sight.Purpose = cmp.Or(who.sight.Purpose, purpose)
+			sights = append(sights, who.sight)
+		}
+	}
+	if len(sights) == 0 {
+		return names, nil
+	}
+	if err := v.Reader().RecordAll(v.viewer.ctx, v.tx, sights); err != nil {
+		return nil, err
+	}
+	return names, nil
+}
+
+func (v *View) whoIsContact(id registry.ContactID, roid registry.ROID, name string) Who {
+	return Who{name, history.Sight{Kind: registry.KindContact, Key: history.KeyOfLook(v.tx, id, roid)}}
+}
+
+// WhoHas returns the name and the town of a contact, which may be nil.
+func (v *View) WhoHas(c *registry.Contact) Who {
+	if !v.seesNames() || c == nil || len(c.Postal) == 0 {
+		return Who{}
+	}
+	return v.whoIsContact(c.ID, c.ROID, nameAndTown(c.Postal[0]))
+}
+
+// WhoPays returns to whom a payment request went.
+func (v *View) WhoPays(reference string) Who {
+	p, found := v.tx.PaymentRequest(reference)
+	if !found || !v.seesNames() {
+		return Who{}
+	}
+	if c, found := v.tx.Contact(p.Contact); found && c.ROID == p.Customer && !v.tx.HasLostItsContact(p) {
+		return v.WhoHas(c)
+	}
+	if a, found := v.tx.PortalRequest(p.Application); found && a.Holder != nil {
+		return Who{nameAndTown(a.Holder.Postal), history.Sight{Kind: registry.KindDomain, Key: string(a.Name), Purpose: history.PurposeOfRequest(a.ID)}}
+	}
+	return v.WhoHas(v.contactWhenAsked(p))
+}
+
+// WhoBought returns the buyer on a direct customer's invoice.
+func (v *View) WhoBought(i *store.Invoice) Who {
+	if i.Direct == nil || i.Direct.Contact == "" || !v.seesNames() {
+		return Who{}
+	}
+	return v.whoIsContact(i.Direct.Contact, i.Direct.Customer, i.Direct.Buyer.Name)
+}
+
+// CustomerNumbers yields the numbers of the direct customers below a number, the newest first. It
+// leaves out those who were joined with another. Only staff of all TLDs see any.
+func (v *View) CustomerNumbers(before uint64) iter.Seq[uint64] {
+	return func(yield func(uint64) bool) {
+		if v.seesAllTLDs() {
+			v.tx.CustomersBefore(before, func(c store.DirectCustomer) bool { return c.JoinedInto != 0 || yield(c.Number) })
+		}
+	}
+}
+
+// WhoIsCustomer returns a customer's name: that of their first contact or, if they have none, the
+// one on their latest payment request.
+func (v *View) WhoIsCustomer(number uint64) Who {
+	if links := v.tx.CustomerLinks(number, 1); len(links) > 0 {
+		c, _ := v.tx.Contact(links[0].Contact) // a link goes with its contact
+		return v.WhoHas(c)
+	}
+	if latest := v.tx.PaymentRequests(store.RequestsOfCustomer(number), 1); len(latest) > 0 {
+		return v.WhoPays(latest[0].Reference)
+	}
+	return Who{}
+}
+
+// Bill returns what a payment request asks for, and how to pay it.
+func (v *View) Bill(reference string) (*invoice.Bill, bool) {
+	p, found := v.tx.PaymentRequest(reference)
+	if !found || !v.seesAllTLDs() {
+		return nil, false
+	}
+	return invoice.BillOf(v.tx, p), true
+}
+
+// BillDocument returns an unpaid request as the customer gets it, after recording the look.
+func (v *View) BillDocument(reference string) (*invoice.InvoiceDocument, error) {
+	b, found := v.Bill(reference)
+	if !found || !b.Due.IsPositive() {
+		return nil, errNotFound("reference", reference, "no unpaid request has this reference")
+	}
+	if !v.seesNames() {
+		return nil, &registry.Error{
+			Code: registry.CodeAuthorization, Reason: "the request has the customer's address, which needs the support or the finance role, and a cluster that can record the look",
+		}
+	}
+	p, _ := v.tx.PaymentRequest(reference) // Bill has found it
+	if _, err := v.Names([]Who{v.WhoPays(reference)}, "payment request "+reference); err != nil {
+		return nil, err
+	}
+	return b.Document(v.tx, p), nil
+}
+
+// IsRefundOwed reports whether the customer of a payment request is still to be paid money back.
+func (v *View) IsRefundOwed(reference string) bool {
+	p, found := v.tx.PaymentRequest(reference)
+	if !found || !v.seesAllTLDs() {
+		return false
+	}
+	for _, account := range v.tx.PaymentRequests(store.RequestsWithMoneyOf(p.CustomerNumber), maxRequestsRead) {
+		if account.Currency == p.Currency && v.tx.MoneyOf(account).Refund.IsPositive() {
+			return true
+		}
+	}
+	return false
+}
