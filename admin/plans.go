@@ -80,7 +80,7 @@ func (s *Service) Plans(ctx context.Context, req *clusterpb.PlansRequest) (*clus
 			case len(out.Rows) == limit:
 				out.Next = position
 			default:
-				out.Rows = append(out.Rows, plans.RowOf(tx, &core.Tried{Item: item}))
+				out.Rows = append(out.Rows, plans.StoredRowOf(tx, p.Plan, item))
 				out.Rows[len(out.Rows)-1].Position = position
 			}
 			return out.Next == 0

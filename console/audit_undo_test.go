@@ -122,7 +122,7 @@ func testAuditOfANameThatLeft(t *testing.T, s *site) {
 	s.epp(t, "registrar-a", "create", "domain", name)
 	s.run(t, "domain", "transfer", name, "--to", "registrar-b", "--reason", "decided")
 	s.epp(t, "registrar-b", "update", "domain", name, "--add-status", "clientHold")
-	s.as(t, "tech-a").get("/audit?object="+name).has("Given to another registrar", "Registered", "Not yours any more").lacks("Changed", "registrar-b", "On its page")
+	s.as(t, "tech-a").get("/audit?object="+name).has("Transferred by staff", "Registered", "Not yours any more").lacks("Changed", "registrar-b", "On its page")
 }
 
 // A wrong transfer code is counted by the object's id, which is not the guesser's to know.

@@ -67,10 +67,10 @@ var staffMenu = []menuGroup{
 	{"To decide", []menuItem{
 		{Text: "Approvals", URL: "/approvals", count: countProposals, isUsed: (*visible.View).UsesApprovals},
 		{Text: "Cases", URL: "/cases", count: countOpenCases},
-		{Text: "Abuse reports", URL: abusePath, count: countAbuseReports, isUsed: (*visible.View).UsesAbuseReports},
-		{Text: "Verification", URL: "/verification", isUsed: (*visible.View).UsesVerification},
+		{Text: "Abuse reports", URL: abusePath, count: countAbuseReports},
+		{Text: "Verification", URL: "/verification"},
 		{Text: "Applications", URL: portalRequestsPath, count: countPortalRequests, isUsed: (*visible.View).UsesDirectRegistration},
-		{Text: "Data requests", URL: "/data-requests", count: countDataRequests, isUsed: (*visible.View).UsesDataRequests},
+		{Text: "Data requests", URL: "/data-requests", count: countDataRequests},
 		{Text: "Launch", URL: "/launch", count: countAppliedNames, isUsed: (*visible.View).UsesLaunches},
 	}},
 	{"Rules", []menuItem{
@@ -82,7 +82,7 @@ var staffMenu = []menuGroup{
 		{Text: "Plans, undo", URL: plansPath},
 		{Text: "Reports, escrow", URL: "/reports"},
 		{Text: "Failing name servers", URL: failingPath, isUsed: (*visible.View).UsesDelegationChecks},
-		{Text: "Erasure", URL: erasuresPath, isUsed: (*visible.View).UsesErasure},
+		{Text: "Erasure", URL: erasuresPath},
 		{Text: "Mail", URL: "/mail", count: countFailedNotices, isUsed: (*visible.View).UsesMail},
 		{Text: "Webhooks", URL: "/webhooks", isUsed: (*visible.View).UsesWebhooks},
 		{Text: "Maintenance", URL: "/maintenance", isUsed: (*visible.View).UsesMaintenance},

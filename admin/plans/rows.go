@@ -3,6 +3,7 @@ package plans
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"strings"
 
 	"cadastre/cluster/clusterpb"
@@ -12,7 +13,30 @@ import (
 	"cadastre/store"
 )
 
-// RowOf describes an item of a plan. For an item of a stored plan, only tried.Item is set.
+// StoredRowOf describes an item of a stored plan. What a change to a list of names did is read from
+// the history of each name.
+func StoredRowOf(tx *store.ReadTx, p *store.Plan, item *fsmpb.PlanItem) *clusterpb.PlanRow {
+	tried := &core.Tried{Item: item}
+	if item.GetOutcome() != registry.ItemChanged || item.GetKind() != uint32(registry.KindDomain) || core.ActionOfPlan(p).GetUndo() != nil {
+		return RowOf(tx, tried)
+	}
+	var left *store.Version
+	tx.VersionsBack(registry.ROID(item.GetRoid()), p.LastStep+1, math.MaxUint32, func(v *store.Version) bool {
+		switch {
+		case v.Plan == p.Number:
+			left = cmp.Or(left, v)
+		case left != nil && !v.Deleted:
+			tried.Before = v.Domain()
+		}
+		return tried.Before == nil && !v.At.Before(p.CreatedAt)
+	})
+	if left != nil && !left.Deleted {
+		tried.After = left.Domain()
+	}
+	return RowOf(tx, tried)
+}
+
+// RowOf describes an item of a plan.
 func RowOf(tx *store.ReadTx, tried *core.Tried) *clusterpb.PlanRow {
 	row := &clusterpb.PlanRow{Item: tried.Item}
 	for _, remark := range tried.Item.GetRemarks() {
@@ -25,7 +49,11 @@ func RowOf(tx *store.ReadTx, tried *core.Tried) *clusterpb.PlanRow {
 		return row
 	}
 	after := cmp.Or(tried.After, &registry.Domain{Phase: registry.PhasePendingDelete})
-	for _, part := range []string{"deletion", "registrar", "registrant", "name_servers", "ds", "statuses", "price_class"} {
+	for _, part := range []string{"deletion", "registrar", "registrant", "contacts", "name_servers", "ds", "registry_lock", "statuses", "price_class"} {
+		// a name that is gone has no contacts, and one that is transferred gets copies, which have no ids yet
+		if part == "contacts" && after.Sponsor != tried.Before.Sponsor {
+			continue
+		}
 		from, _ := domainValue(tried.Before, part)
 		if to, _ := domainValue(after, part); from != to {
 			row.Changes = append(row.Changes, changeOf(part, from, to))
@@ -105,6 +133,8 @@ func domainValue(d *registry.Domain, part string) (value string, isShown bool) {
 		}), true
 	case "statuses":
 		return joined(d.Statuses), true
+	case "registry_lock":
+		return either(d.HasRegistryLock, either(d.UnlockedUntil.IsZero(), "in force", "lifted for a while"), ""), true
 	case "price_class":
 		return d.PriceClass, true
 	default:

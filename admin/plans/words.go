@@ -51,6 +51,9 @@ func setText(c *fsmpb.DomainServerSet) string {
 		records = append(records, fmt.Sprintf("%d %d %d %X", ds.GetKeyTag(), ds.GetAlgorithm(), ds.GetDigestType(), ds.GetDigest()))
 	}
 	add(c.Registrant != nil, "the registrant", c.GetRegistrant())
+	for _, role := range c.GetContacts() {
+		add(true, "the "+role.GetRole()+" contacts", joined(role.GetIds()))
+	}
 	add(c.NameServers != nil, "the name servers", joined(c.GetNameServers().GetNames()))
 	add(c.Ds != nil, "the DS records", strings.Join(records, " and "))
 	add(c.PriceClass != nil, "the price class", c.GetPriceClass())

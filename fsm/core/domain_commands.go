@@ -77,7 +77,7 @@ var domainCommands = map[protoreflect.Name]Row{
 		Handler: Handle((*Checker).domainServerUpdate, (*Context).domainServerUpdate),
 	},
 	"domain_server_transfer": {
-		Title: "Given to another registrar", Since: 5, From: FromOperator | ForSupport, Traits: TellsReason | MayChangeSponsor,
+		Title: "Transferred by staff", Since: 5, From: FromOperator | ForSupport, Traits: TellsReason | MayChangeSponsor,
 		Target:  About(registry.KindDomain, (*fsmpb.DomainServerTransfer).GetName),
 		Second:  SecondPerson{Request: "Transfer", Groups: Always(registry.ApproveNames), Version: versionOfSubject},
 		Handler: Handle((*Checker).domainServerTransfer, (*Context).domainServerTransfer),

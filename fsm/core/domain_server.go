@@ -156,7 +156,7 @@ func (k *Checker) domainServerRenew(c *fsmpb.DomainServerRenew) {
 	k.decisionInCase(c.GetCase())
 }
 
-// domainServerSet replaces the registrant, name servers, DS records or price class of a domain on
+// domainServerSet replaces the contacts, name servers, DS records or price class of a domain on
 // an operator's decision, regardless of locks.
 func (r *Context) domainServerSet(c *fsmpb.DomainServerSet) (*fsmpb.Result, error) {
 	old, tld, err := r.pendingDomain(c.GetName())
@@ -176,6 +176,9 @@ func (r *Context) domainServerSet(c *fsmpb.DomainServerSet) (*fsmpb.Result, erro
 		if err := r.setRegistrant(tld, &next, c.GetRegistrant()); err != nil {
 			return nil, err
 		}
+	}
+	if err := r.replaceContacts(tld, &next, c.GetContacts()); err != nil {
+		return nil, err
 	}
 	if servers := c.GetNameServers(); servers != nil {
 		if err := r.replaceNameServers(tld, &next, servers.GetNames()); err != nil {
@@ -215,6 +218,33 @@ func (r *Context) domainServerSet(c *fsmpb.DomainServerSet) (*fsmpb.Result, erro
 		r.notifyChange(registry.KindDomain, &d.Provenance, string(d.Name), c.GetCase())
 	}
 	return result, nil
+}
+
+// replaceContacts gives a domain other contacts in some roles. A contact that stays keeps its place.
+func (r *Context) replaceContacts(tld *registry.TLD, domain *registry.Domain, roles []*fsmpb.RoleContacts) error {
+	var added []*fsmpb.DomainContact
+	for _, c := range roles {
+		wanted := linksOfRole(c)
+		domain.Contacts = slices.DeleteFunc(slices.Clone(domain.Contacts), func(have registry.DomainContact) bool {
+			if string(have.Role) != c.GetRole() {
+				return false
+			}
+			at := slices.IndexFunc(wanted, func(link *fsmpb.DomainContact) bool { return registry.ContactID(link.GetId()).Key() == have.ID.Key() })
+			if at >= 0 {
+				wanted = slices.Delete(wanted, at, at+1)
+			}
+			return at < 0
+		})
+		added = append(added, wanted...)
+	}
+	return r.addContacts(tld, domain, added)
+}
+
+func linksOfRole(c *fsmpb.RoleContacts) (links []*fsmpb.DomainContact) {
+	for _, id := range c.GetIds() {
+		links = append(links, &fsmpb.DomainContact{Role: c.GetRole(), Id: id})
+	}
+	return links
 }
 
 // replaceNameServers gives a domain other name servers. Hosts outside the registry's TLDs that do

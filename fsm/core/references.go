@@ -68,6 +68,7 @@ var referents = map[string]referent{
 	"DomainServerSet.registrant":      aRegistrant,
 	"DomainServerTransfer.registrant": aRegistrant,
 	"DomainServerTransfer.to":         aRegistrar,
+	"RoleContacts.ids":                aContact,
 	"NameServerSet.names":             aHost,
 	"HostReturn.name":                 aReturningHost,
 	"CaseOpen.names":                  aDomain,

@@ -60,7 +60,7 @@ const plainFields = `
 	LaunchApplicationCreate.mark_name LaunchApplicationDecide.status_name LaunchCode.code,validator_id
 	ClaimsNotice.id,validator_id SignedMark.id,labels,signer_serial PortalRequest.kind,language,address PortalHolder.kind,terms_version
 	TLDPolicy.portal_terms_version,portal_terms_url,portal_privacy_url
-	DomainCreate.idn_table,idn_uname DomainContact.role DomainUpdate.add_statuses,remove_statuses DomainRenew.current_expiry_date
+	DomainCreate.idn_table,idn_uname DomainContact.role RoleContacts.role DomainUpdate.add_statuses,remove_statuses DomainRenew.current_expiry_date
 	DomainRestoreReport.pre_data,post_data,reason,statements,other DomainServerUpdate.add_statuses,remove_statuses DomainServerSet.price_class
 	Fee.currency TTL.type RelayedKey.for HostUpdate.add_statuses,remove_statuses HostServerUpdate.add_statuses,remove_statuses
 	ContactCreate.email,kind ContactUpdate.add_statuses,remove_statuses,email,kind ContactServerUpdate.add_statuses,remove_statuses

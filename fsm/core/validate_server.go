@@ -1,6 +1,8 @@
 package core
 
 import (
+	"slices"
+
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -73,18 +75,29 @@ func (k *Checker) domainServerDelete(c *fsmpb.DomainServerDelete) {
 
 func (k *Checker) domainServerSet(c *fsmpb.DomainServerSet) {
 	k.Name("name", c.GetName())
-	k.Require(c.Registrant != nil || c.GetNameServers() != nil || c.GetDs() != nil || c.PriceClass != nil,
+	k.Require(c.Registrant != nil || c.GetNameServers() != nil || c.GetDs() != nil || c.PriceClass != nil || len(c.GetContacts()) > 0,
 		"name", c.GetName(), "give a registrant, name servers, DS records or a price class to set")
 	k.lines("price_class", c.GetPriceClass())
 	if c.GetRegistrant() != "" {
 		k.ContactID("registrant", c.GetRegistrant())
 	}
+	k.roleContacts(c.GetContacts())
 	k.Count("ns", len(c.GetNameServers().GetNames()), maxNameServersPerList)
 	for _, ns := range c.GetNameServers().GetNames() {
 		k.Name("ns", ns)
 	}
 	k.delegationSigners(c.GetDs().GetRecords())
 	k.decisionInCase(c.GetCase())
+}
+
+func (k *Checker) roleContacts(all []*fsmpb.RoleContacts) {
+	open := []registry.ContactRole{registry.RoleAdmin, registry.RoleTech, registry.RoleBilling}
+	for _, c := range all {
+		role := registry.ContactRole(c.GetRole())
+		k.Require(slices.Contains(open, role), "contact", c.GetRole(), "name each of the roles admin, tech and billing at most once")
+		open = slices.DeleteFunc(open, func(other registry.ContactRole) bool { return other == role })
+		k.contactLinks(linksOfRole(c))
+	}
 }
 
 func (k *Checker) serverStatuses(add, remove []string, about *fsmpb.Case) {

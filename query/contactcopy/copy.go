@@ -8,6 +8,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"cadastre/fsm/core"
@@ -23,6 +24,8 @@ type Copy struct {
 	Contact string    `json:"contact"`
 	ROID    string    `json:"roid"`
 	MadeAt  time.Time `json:"made_at"`
+	// Registry names who holds the data.
+	Registry string `json:"registry"`
 	// Versions are the data at each change, oldest first. The last one holds now.
 	Versions []Version `json:"versions"`
 	Uses     []Use     `json:"uses"`
@@ -142,7 +145,7 @@ func Make(ctx context.Context, tx *store.ReadTx, idOrROID string, reader *histor
 		return nil, err
 	}
 	g := &gathering{tx: tx, id: id, roid: roid, from: first.At, domains: map[string][]registry.ROID{}, out: &Copy{
-		Contact: string(id), ROID: string(roid), MadeAt: tx.Now(),
+		Contact: string(id), ROID: string(roid), MadeAt: tx.Now(), Registry: registryName(tx),
 		Uses: []Use{}, Related: []Related{}, Mentions: []Mention{}, Requests: []Request{}, Looks: []Look{}, Mail: []Mail{}, Transfers: []BulkLook{},
 	}}
 	g.addVersions(look)
@@ -155,6 +158,18 @@ func Make(ctx context.Context, tx *store.ReadTx, idOrROID string, reader *histor
 	g.addPayments(tx.PaymentRequests(store.RequestsOf(roid), math.MaxInt))
 	g.addLooks(ctx)
 	return g.out, ctx.Err()
+}
+
+// registryName returns the name on the registry's invoices, or else describes it by its TLDs.
+func registryName(tx *store.ReadTx) string {
+	if settings, found := tx.BillingSettings(0); found {
+		return settings.Seller.Name
+	}
+	var tlds []string
+	for _, tld := range tx.TLDs() {
+		tlds = append(tlds, "."+string(tld.Name))
+	}
+	return "the registry of " + strings.Join(tlds, ", ")
 }
 
 func (g *gathering) addPayments(requests []*registry.PaymentRequest) {

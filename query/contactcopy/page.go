@@ -1,14 +1,17 @@
 package contactcopy
 
 import (
+	"cmp"
 	_ "embed" // for the page
 	"fmt"
 	"html/template"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"cadastre/fsm"
 	"cadastre/query/invoice"
 )
 
@@ -34,7 +37,7 @@ func (c *Copy) WriteHTML(w io.Writer) error {
 
 // Summary says in a sentence what the copy is.
 func (c *Copy) Summary() string {
-	return fmt.Sprintf("This is what the registry held on %s about the contact %s (%s). All times are UTC.", minute(c.MadeAt), c.Contact, c.ROID)
+	return fmt.Sprintf("This is what %s held on %s about the contact %s. All times are UTC.", cmp.Or(c.Registry, "the registry"), minute(c.MadeAt), c.Contact)
 }
 
 // Sections returns all of the copy as tables.
@@ -42,8 +45,10 @@ func (c *Copy) Sections() []Section {
 	return []Section{
 		c.present(), c.changes(),
 		section("Domain names and other uses", "Nothing names or named this contact.", []string{"Name", "Kind", "Role", "Until"}, c.Uses,
-			func(u Use) []string { return []string{u.Name, u.Kind, strings.Join(u.Roles, ", "), minute(u.Until)} }),
-		section("Copies made at transfers, and their originals", "There are none.", []string{"Contact", "ROID"}, c.Related,
+			func(u Use) []string {
+				return []string{u.Name, u.Kind, roleWords.Replace(strings.Join(u.Roles, ", ")), minute(u.Until)}
+			}),
+		section("Copies made at transfers, and their originals", "There are none.", []string{"Contact", "Number in the register"}, c.Related,
 			func(r Related) []string { return []string{r.Contact, r.ROID} }),
 		section("Other records that mention you", "There are none.", []string{"Time", "Kind", "About", "By", "Text"}, c.Mentions,
 			func(m Mention) []string {
@@ -96,7 +101,9 @@ func (c *Copy) present() Section {
 	if len(c.Versions) > 0 {
 		data = c.Versions[len(c.Versions)-1].Data
 	}
-	return section("Your data now", "The contact is deleted.", []string{"Field", "Value"}, data, func(f Fact) []string { return []string{label(f.Name), f.Value} })
+	return section("Your data now", "The contact is deleted.", []string{"Field", "Value"}, data, func(f Fact) []string {
+		return []string{label(f.Name), readable(f)}
+	})
 }
 
 // changes returns the section that shows, for each version, the values that it added, changed or
@@ -107,7 +114,7 @@ func (c *Copy) changes() Section {
 		var lines []string
 		for _, f := range v.Data {
 			if !slices.Contains(before, f) {
-				lines = append(lines, label(f.Name)+": "+f.Value)
+				lines = append(lines, label(f.Name)+": "+readable(f))
 			}
 		}
 		for _, f := range before {
@@ -116,7 +123,7 @@ func (c *Copy) changes() Section {
 			}
 		}
 		before = v.Data
-		return []string{minute(v.At), words(strings.TrimPrefix(v.Action, "contact_")), v.By, strings.Join(lines, "\n")}
+		return []string{minute(v.At), actionText(v.Action), v.By, strings.Join(lines, "\n")}
 	})
 }
 
@@ -124,11 +131,41 @@ func (c *Copy) changes() Section {
 func label(name string) string {
 	if known, found := map[string]string{
 		"sponsor": "registrar", "creator": "created by", "updater": "changed by", "updated_at": "changed at", "voice": "telephone", "email": "e-mail",
-		"auth_info_set": "has a transfer code", "identity": "identity number", "disclosed": "public by consent", "not_disclosed": "never public",
+		"auth_info_set": "transfer code set", "identity": "identity number", "disclosed": "public by consent", "not_disclosed": "never public",
+		"auth_info_expires_at": "transfer code valid until", "statuses": "locks", "is_copy": "copy made at a transfer",
 	}[name]; found {
 		return known
 	}
 	return strings.NewReplacer("check_", "check of ", "_int", "", "_loc", " (local script)", "_", " ").Replace(name)
+}
+
+var (
+	roleWords = strings.NewReplacer("admin", "administrative contact", "tech", "technical contact", "billing", "billing contact")
+	instant   = regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ`)
+)
+
+// readable writes the times and truth values of a fact as people do. The person's own texts stay as
+// they are.
+func readable(f Fact) string {
+	switch {
+	case f.Name == "auth_info_set" || strings.HasPrefix(f.Name, "is_") || strings.HasPrefix(f.Name, "has_"):
+		return strings.NewReplacer("true", "yes", "false", "no").Replace(f.Value)
+	case strings.HasSuffix(f.Name, "_at") || strings.HasPrefix(f.Name, "check_") || f.Name == "verified" || f.Name == "accepted_terms":
+		return instant.ReplaceAllStringFunc(f.Value, func(text string) string {
+			at, _ := time.Parse(time.RFC3339, text) // the zero time gives no text
+			return cmp.Or(minute(at), text)
+		})
+	default:
+		return f.Value
+	}
+}
+
+// actionText names the command behind a version.
+func actionText(verb string) string {
+	if verb == "tick" {
+		return "Changed automatically"
+	}
+	return cmp.Or(fsm.Rules().Describe(verb).Title, words(verb))
 }
 
 func words(code string) string { return strings.ReplaceAll(code, "_", " ") }
@@ -148,5 +185,5 @@ func minute(at time.Time) string {
 	if at.IsZero() {
 		return ""
 	}
-	return at.UTC().Format("2006-01-02 15:04")
+	return at.UTC().Format("2 Jan 2006, 15:04")
 }

@@ -80,23 +80,6 @@ func (v *View) UsesAllocationTokens() (found bool) {
 	return v.isStaff() && (found || v.UsesLaunches())
 }
 
-// UsesAbuseReports reports whether an abuse report has been decided. It is false unless the viewer
-// is staff.
-func (v *View) UsesAbuseReports() (found bool) {
-	v.tx.EachAbuseReport(true, "", stopAtFirst[*registry.AbuseReport](&found))
-	return v.isStaff() && found
-}
-
-// UsesDataRequests reports whether a request for data has been answered. It is false unless the
-// viewer is staff.
-func (v *View) UsesDataRequests() (found bool) {
-	v.tx.EachDataRequest(true, stopAtFirst[*registry.DataRequest](&found))
-	return v.isStaff() && found
-}
-
-// UsesErasure reports whether something has been erased. It is false unless the viewer is staff.
-func (v *View) UsesErasure() bool { return v.isStaff() && v.tx.CountErasures() > 0 }
-
 // UsesMail reports whether there is mail in any queue. It is false unless the viewer is staff.
 func (v *View) UsesMail() bool {
 	return v.isStaff() && slices.ContainsFunc(store.NoticeQueues(), func(q store.NoticeQueue) bool { return v.tx.CountNotices(q) > 0 })

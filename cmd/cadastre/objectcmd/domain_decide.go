@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -84,11 +85,13 @@ func newDomainSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		registrant, class string
 		servers, ds       []string
 	)
+	roles := []string{string(registry.RoleAdmin), string(registry.RoleTech), string(registry.RoleBilling)}
+	contacts := make([][]string, len(roles))
 	cmd := &cobra.Command{
 		Use:   "set NAME",
-		Short: "Replace the registrant, name servers, DS records or price class of a domain",
+		Short: "Replace the contacts, name servers, DS records or price class of a domain",
 		Long: `Changes a domain, overriding all locks. Each flag replaces all current values of its kind; an empty
-one, such as --ds '', removes them. The registrant is a contact of the domain's registrar. Name
+one, such as --ds '', removes them. All contacts are those of the domain's registrar. Name
 servers outside the TLDs of this registry need no host object; it is created for you.
 
 To replace all name servers of a signed name, say what becomes of its DS records: --ds replaces them,
@@ -100,8 +103,8 @@ its registrar should have agreed; with '' it costs the usual prices. That also n
 			"  cadastre domain set gold.example --price-class A --reason 'contract of 2019'",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			changed := cmd.Flags().Changed
-			if !changed("registrant") && !changed("ns") && !changed("ds") && !changed("price-class") {
-				return &cli.UsageError{Reason: "give --registrant, --ns, --ds or --price-class"}
+			if !slices.ContainsFunc(append([]string{"registrant", "ns", "ds", "price-class"}, roles...), changed) {
+				return &cli.UsageError{Reason: "give --registrant, --admin, --tech, --billing, --ns, --ds or --price-class"}
 			}
 			if why.keepsDS && (changed("ds") || !changed("ns")) {
 				return &cli.UsageError{Reason: "--keep-ds goes with --ns, and without --ds"}
@@ -110,6 +113,11 @@ its registrar should have agreed; with '' it costs the usual prices. That also n
 				c := &fsmpb.DomainServerSet{Name: name, Case: why.about()}
 				if changed("registrant") {
 					c.Registrant = &registrant
+				}
+				for i, role := range roles {
+					if changed(role) {
+						c.Contacts = append(c.Contacts, &fsmpb.RoleContacts{Role: role, Ids: contacts[i]})
+					}
 				}
 				if changed("price-class") {
 					c.PriceClass = &class
@@ -130,6 +138,9 @@ its registrar should have agreed; with '' it costs the usual prices. That also n
 		},
 	}
 	cmd.Flags().StringVar(&registrant, "registrant", "", "contact of the domain's registrar")
+	for i, role := range roles {
+		cmd.Flags().StringSliceVar(&contacts[i], role, nil, "contacts in the role "+role+", separated by commas")
+	}
 	cmd.Flags().StringVar(&class, "price-class", "", "the class with which the name is on the list of premium names")
 	cmd.Flags().StringSliceVar(&servers, "ns", nil, "name servers, separated by commas")
 	cmd.Flags().StringArrayVar(&ds, "ds", nil, "DS record as "+cli.DSFormat+" (repeatable)")

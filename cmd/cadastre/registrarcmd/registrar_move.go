@@ -36,6 +36,9 @@ The old registrar loses its accreditation immediately. The move takes some secon
 names, and both registrars can work meanwhile. The new registrar takes over pending transfers; a
 transfer between the two ends. Both get a message for each name, unless they are disabled.
 
+The preview lists the names that the new registrar has to look after soon: those in redemption, and
+those that have expired or will expire within 30 days.
+
 The command waits until the move is complete. If you interrupt it, the move continues, and the same
 command waits again. "cadastre plan" lists the names that have moved, and can stop the move.`,
 		Example: "  cadastre registrar move reg-a --to reg-b --dry-run\n  cadastre registrar move reg-a --to reg-b --tld example --reason 'sold'",
@@ -66,13 +69,13 @@ command waits again. "cadastre plan" lists the names that have moved, and can st
 	f.StringVar(&to, "to", "", "the registrar that gets everything")
 	f.StringVar(&tld, "tld", "", "only names under this TLD")
 	f.StringVar(&reason, "reason", "", "reason, recorded in the history")
-	f.BoolVar(&dryRun, "dry-run", false, "only show whether the move is possible and how many names would move")
+	f.BoolVar(&dryRun, "dry-run", false, "only show whether the move is possible, how many names would move, and which are urgent")
 	f.BoolVar(&yes, "yes", false, "do not ask for confirmation")
 	return cmd
 }
 
 func moveRegistrar(ctx context.Context, a *cli.App, client *cli.Client, move *fsmpb.RegistrarMove, reason string, dryRun, yes bool) error {
-	underway, err := checkMove(ctx, client, move, dryRun)
+	underway, now, err := checkMove(ctx, client, move, dryRun)
 	if err != nil {
 		return err
 	}
@@ -80,12 +83,18 @@ func moveRegistrar(ctx context.Context, a *cli.App, client *cli.Client, move *fs
 	if err != nil {
 		return err
 	}
+	urgent, err := findUrgentNames(ctx, client, move, now)
+	if err != nil {
+		return err
+	}
 	if dryRun {
-		return a.PrintResult(map[string]any{"registrar": move.GetId(), "to": move.GetTo(), "underway": underway, "domains": names},
-			fmt.Sprintf("%d domains of %s, and what belongs to them, can go to %s; nothing was changed.", names, move.GetId(), move.GetTo()))
+		return a.PrintResult(map[string]any{
+			"registrar": move.GetId(), "to": move.GetTo(), "underway": underway, "domains": names,
+			"in_redemption": urgent.inRedemption, "expiring": urgent.expiring,
+		}, fmt.Sprintf("%s%d domains of %s, and what belongs to them, can go to %s; nothing was changed.", urgent, names, move.GetId(), move.GetTo()))
 	}
 	if !underway && !yes {
-		if err := a.Confirm(fmt.Sprintf("Give %d domains of %s, and what belongs to them, to %s?", names, move.GetId(), move.GetTo())); err != nil {
+		if err := a.Confirm(fmt.Sprintf("%sGive %d domains of %s, and what belongs to them, to %s?", urgent, names, move.GetId(), move.GetTo())); err != nil {
 			return err
 		}
 	}
@@ -105,7 +114,7 @@ func moveRegistrar(ctx context.Context, a *cli.App, client *cli.Client, move *fs
 		if err := pause.For(ctx, movePollInterval); err != nil {
 			return fmt.Errorf("the move goes on without this command: %w", err)
 		}
-		if underway, err = checkMove(ctx, client, move, false); err != nil {
+		if underway, _, err = checkMove(ctx, client, move, false); err != nil {
 			return err
 		}
 	}
@@ -113,15 +122,16 @@ func moveRegistrar(ctx context.Context, a *cli.App, client *cli.Client, move *fs
 		fmt.Sprintf("Everything of %s is with %s now.", move.GetId(), move.GetTo()))
 }
 
-// checkMove asks whether the move is possible, and whether it is under way already.
-func checkMove(ctx context.Context, client *cli.Client, move *fsmpb.RegistrarMove, dryRun bool) (underway bool, err error) {
+// checkMove asks whether the move is possible, and whether it is under way already. now is the
+// registry's time.
+func checkMove(ctx context.Context, client *cli.Client, move *fsmpb.RegistrarMove, dryRun bool) (underway bool, now time.Time, err error) {
 	send := client.Commit
 	if dryRun {
 		send = client.TryOne
 	}
 	check := &fsmpb.RegistrarMove{Id: move.GetId(), To: move.GetTo(), Tld: move.GetTld(), Check: true}
 	result, err := send(ctx, &fsmpb.Command{Reason: "to see whether it is possible", Body: &fsmpb.Command_RegistrarMove{RegistrarMove: check}})
-	return result.GetCode() == uint32(registry.CodeOKPending), err
+	return result.GetCode() == uint32(registry.CodeOKPending), time.UnixMilli(result.GetTimeMs()), err
 }
 
 // countNames returns how many domains a registrar has, under one TLD or under all.
