@@ -121,6 +121,9 @@ func (p *proposalView) resubmitURL() string {
 		if c.Registrant != nil {
 			query.Set("registrant", c.GetRegistrant())
 		}
+		for _, set := range c.GetContacts() {
+			query.Set(set.GetRole(), strings.Join(set.GetIds(), ", "))
+		}
 		if c.GetNameServers() != nil {
 			query.Set("ns", strings.Join(c.GetNameServers().GetNames(), "\n"))
 		}

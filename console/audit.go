@@ -144,6 +144,9 @@ func (req *request) eachChange(after string, yield func(row) bool) error {
 			kind := kindOption(c.Kind)
 			object := objectCell(c.Kind, c.Key)
 			undo := a.undoCell(c)
+			if p := a.planOf(c); p != nil {
+				object.URL = planURL(p.Number)
+			}
 			if a.hasLeft(c) {
 				object.URL = ""
 				undo = cell{Text: "Not yours any more", Class: "soft"}
@@ -193,7 +196,7 @@ func (a *auditReader) actionCell(c *store.Change) cell {
 	case verb == "case_act" && c.Kind == registry.KindDomain && !c.Deleted:
 		return cell{Text: cmp.Or(caseAction(a.tx, c.Content, c.ROID), actionName(verb, c.Kind))}
 	default:
-		return cell{Text: cmp.Or(automaticAction(a.tx, c), actionName(verb, c.Kind))}
+		return cell{Text: cmp.Or(actionByDifference(a.v.zone, a.tx, c), actionName(verb, c.Kind))}
 	}
 }
 

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"strings"
 
 	"cadastre/fsm/core"
@@ -9,11 +10,12 @@ import (
 	"cadastre/store"
 )
 
-// automaticAction describes a change that the registry made by itself as time passed (a tick). It
-// returns "" for other changes.
-func automaticAction(tx *store.ReadTx, c *store.Change) string {
-	switch {
-	case core.CauseVerb(&c.Cause) != "tick" || c.Kind == 0 || c.IsFirst:
+// actionByDifference describes a change whose command does not say what it did: one that the
+// registry made by itself as time passed (a tick), or a request for verification, which can also
+// withdraw one. It returns "" for other changes.
+func actionByDifference(tz timeZone, tx *store.ReadTx, c *store.Change) string {
+	switch verb := core.CauseVerb(&c.Cause); {
+	case (verb != "tick" && verb != "contact_verification_request") || c.Kind == 0 || c.IsFirst:
 		return ""
 	case c.Deleted && c.Kind == registry.KindDomain:
 		return "Removed from the register"
@@ -25,10 +27,7 @@ func automaticAction(tx *store.ReadTx, c *store.Change) string {
 	if old == nil || next == nil {
 		return ""
 	}
-	if text := changeText(old, next, nil); text != detailsChanged {
-		return text
-	}
-	return ""
+	return cmp.Or(eventText(tz, old, next), extensionText(tz, old, next))
 }
 
 // caseAction names the action of a case from what it changed in the case or in one of its names. It

@@ -2,10 +2,13 @@ package console
 
 import (
 	"cmp"
+	"fmt"
 	"math"
+	"slices"
 
 	"cadastre/fsm/core"
 	"cadastre/query/history"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -13,7 +16,7 @@ import (
 // changedAgain is shown instead of an undo link that would take back a later change too.
 const changedAgain = "Changed again since"
 
-// undoHint names who can undo a change, and on which page. The zero value says that nobody can.
+// undoHint names who can undo a change, and on which page. The zero value says nothing.
 type undoHint struct {
 	// text is the text of the link; without a role it explains why there is no link.
 	text    string
@@ -41,6 +44,8 @@ func (a *auditReader) undoCell(c *store.Change) cell {
 		hint = step.undoHint(a.tx)
 	} else if step := a.roleStepOf(c); step != nil {
 		hint = step.undoHint()
+	} else if p := a.planOf(c); p != nil {
+		hint = undoOfPlan(p, c)
 	}
 	switch page := objectAddress(c.Kind, c.Key); {
 	case c.Proposal != 0 && req.isStaff():
@@ -50,7 +55,7 @@ func (a *auditReader) undoCell(c *store.Change) cell {
 	case hint.role == 0 && c.Kind != registry.KindRegistrar && page != "":
 		return cell{Text: "On its page", URL: page, Class: "nw"}
 	case hint.role == 0:
-		return cell{Text: cmp.Or(hint.text, "Nobody can"), Class: "soft"}
+		return cell{Text: hint.text, Class: "soft"}
 	case hint.address != "" && req.may(cmp.Or(hint.form, hint.address)):
 		return cell{Text: hint.text, URL: hint.address, Class: "nw"}
 	case !req.isStaff():
@@ -59,6 +64,32 @@ func (a *auditReader) undoCell(c *store.Change) cell {
 		return cell{Text: "A " + hint.role.String() + " can, by command line", Class: "soft"}
 	default:
 		return cell{Text: "The " + hint.role.String() + " role can", Class: "soft nw"}
+	}
+}
+
+// planOf returns the plan that a change has started or stopped, nil for other changes.
+func (a *auditReader) planOf(c *store.Change) *visible.Plan {
+	var number uint64
+	if !slices.Contains([]string{"plan_start", "plan_stop", "undo"}, core.CauseVerb(&c.Cause)) || c.Kind != 0 {
+		return nil
+	}
+	if _, err := fmt.Sscanf(c.Key, "plan %d", &number); err != nil {
+		return nil
+	}
+	p, _ := a.v.visibleIn(a.tx).Plan(number)
+	return p
+}
+
+func undoOfPlan(p *visible.Plan, c *store.Change) undoHint {
+	switch {
+	case core.CauseVerb(&c.Cause) == "plan_stop":
+		return undoHint{}
+	case p.EndedAt.IsZero():
+		return undoHint{text: "Stop it", role: registry.SupportRole, address: planURL(p.Number)}
+	case p.Counts.Changed+p.Counts.Partly == 0:
+		return undoHint{text: "It changed nothing"}
+	default:
+		return byForm(registry.SupportRole, planUndoURL(p.Number))
 	}
 }
 
@@ -90,6 +121,8 @@ func undoByCommand(c *store.Change) undoHint {
 		return byList(registry.PolicyRole, pathTo("launch", c.Key), "/launch/decide/reject")
 	case "zone_key_add":
 		return byList(registry.KeeperRole, pathTo("tlds", c.Key, "keys"), pathTo("tlds", c.Key, "keys", "roll"))
+	case "contact_erase", "text_erase", "abuse_report_erase":
+		return undoHint{text: "Nobody can"}
 	case "leader_transfer":
 		return undoHint{text: "Move it again", role: registry.KeeperRole, address: "/cluster/leader"}
 	case "approval_rules", "freeze", "disclosure_grant", "disclosure_revoke", "node_join", "node_update", "node_role", "trust_put":

@@ -26,6 +26,8 @@ func changingCase(describe func(*request, *visible.Case) *change) func(*request)
 	}
 }
 
+func writeCaseNote(req *request, c *visible.Case) *change { return req.noteForm(c.ID) }
+
 func reviewField() field {
 	return field{Name: "review", Label: "Review by", Hint: "A date, such as 2027-06-01."}
 }
@@ -41,10 +43,11 @@ func newCaseFields() []field {
 
 func openCase(req *request) (*change, error) {
 	lock := field{Name: "lock", Label: "At once", Kind: fieldTicks, Options: []option{{"true", "Lock the names"}}, Values: []string{"true"}}
+	choice, chosen := req.choiceOfNames()
 	return &change{
-		Head: head{Title: "Open a case", Crumbs: caseCrumbs("")[:1]}, Back: "/cases", Fields: append(newCaseFields(), req.pastedNamesField(), lock),
+		Head: head{Title: "Open a case", Subtitle: chosen, Crumbs: caseCrumbs("")[:1]}, Back: "/cases", Fields: append(newCaseFields(), choice, lock),
 		Plan: func() (*plan, error) {
-			names, err := req.pastedNames()
+			names, err := req.chosenNames(maxBulkNames)
 			if err != nil {
 				return nil, err
 			}
@@ -163,7 +166,7 @@ func actInCase(req *request, c *visible.Case) *change {
 	measures := []option{
 		{"lock", "Lock"}, {"hold", "Take out of the DNS"}, {"redirect", "Redirect to the name servers below"}, {"renew", "Renew for a year; registrars pay"},
 	}
-	redirect := replaceableFields(&registry.Domain{})[1:]
+	redirect := delegationFields(&registry.Domain{})
 	for i := range redirect {
 		redirect[i].Hint = "Only for a redirect. " + redirect[i].Hint
 	}
@@ -189,9 +192,13 @@ func actInCase(req *request, c *visible.Case) *change {
 				}
 			}
 			leavesDNS := act.GetHold() || act.GetRedirect() != nil
+			button, warnings := keyText(measure)+" "+counted(c.Names, "name", "names"), []string(nil)
+			if act.GetHold() {
+				button, warnings = "Take "+counted(c.Names, "name", "names")+" out of the DNS", []string{holdsWarning}
+			}
 			return req.withEffects(act, &plan{
-				Button: keyText(measure) + " " + counted(c.Names, "name", "names"),
-				Done:   "The action has been taken.", Dangerous: leavesDNS, UrgentUnder: holdRule(act.GetHold()),
+				Button: button, Warnings: warnings,
+				Done: "The action has been taken.", Dangerous: leavesDNS, UrgentUnder: holdRule(act.GetHold()),
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseAct{CaseAct: act}}}, Lines: []string{req.lineAbout([]string{"case", "act"}, flags, c.ID, measure)},
 			})
 		},
@@ -230,7 +237,7 @@ func measuresInForce(c *visible.Case) (measures []option) {
 		measures = append(measures, option{"lock", "The lock"})
 	}
 	if c.Holds {
-		measures = append(measures, option{"hold", "The hold"})
+		measures = append(measures, option{"hold", "Taking the names out of the DNS"})
 	}
 	if c.Redirect != nil {
 		measures = append(measures, option{"redirect", "The redirect"})
@@ -243,7 +250,7 @@ func liftMeasure(req *request, c *visible.Case) *change {
 	measures := measuresInForce(c)
 	if len(measures) == 0 {
 		return &change{Head: h, Plan: func() (*plan, error) {
-			return &plan{Notes: []string{"Nothing: the case has no lock, hold or redirect."}}, nil
+			return &plan{Notes: []string{"Nothing: no action of the case can be undone."}}, nil
 		}}
 	}
 	return &change{
@@ -254,8 +261,12 @@ func liftMeasure(req *request, c *visible.Case) *change {
 				return nil, invalid("measure", "The case has not taken this action")
 			}
 			release := &fsmpb.CaseRelease{Id: c.ID, Lock: measure == "lock", Hold: measure == "hold", Redirect: measure == "redirect"}
+			button, done := "Lift the "+measure, "The "+measure+" is lifted."
+			if release.GetHold() {
+				button, done = "Put the names back into the DNS", "The case no longer keeps its names out of the DNS."
+			}
 			return req.withEffects(release, &plan{
-				Button: "Lift the " + measure, Done: "The " + measure + " is lifted.", Dangerous: true, Notes: []string{"Locks that have another cause stay."},
+				Button: button, Done: done, Dangerous: true, Notes: []string{"Locks that have another cause stay."},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseRelease{CaseRelease: release}}},
 				Lines:    []string{req.lineAbout([]string{"case", "release"}, nil, c.ID, measure)},
 			})

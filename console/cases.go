@@ -27,6 +27,7 @@ func caseRoutes() []route {
 		{Path: "/cases/{id}/names", Access: staff, List: listCaseNames},
 		{Path: openCasePath, Access: calls.AccessToSend(&fsmpb.CaseOpen{}), Change: openCase},
 		{Path: "/cases/{id}/extend", Access: calls.AccessToSend(&fsmpb.CaseOpen{}), Change: changingCase(extendCase)},
+		{Path: "/cases/{id}/note", Access: calls.AccessToSend(&fsmpb.NoteAdd{}), Change: changingCase(writeCaseNote)},
 		{Path: "/cases/{id}/act", Access: calls.AccessToSend(&fsmpb.CaseAct{}), Change: changingCase(actInCase)},
 		{Path: "/cases/{id}/release", Access: calls.AccessToSend(&fsmpb.CaseRelease{}), Change: changingCase(releaseNames)},
 		{Path: "/cases/{id}/lift", Access: calls.AccessToSend(&fsmpb.CaseRelease{}), Change: changingCase(liftMeasure)},
@@ -191,7 +192,8 @@ func showCase(req *request) error {
 				textAttribute("Why", v.Read(c.Reason)), textAttribute("Opened", req.zone.minute(c.OpenedAt)+" by "+c.OpenedBy),
 				textAttribute("Review by", cmp.Or(timeZone{}.day(c.ReviewAt), "No date")),
 				textAttribute("Registrars", secrecyText(c.IsSecret)),
-			}},
+			}, Links: reportsOfCase(v, c)},
+			req.notesSection("Notes", address, nil, v.NotesOf(c.ID, maxNotesRead), v.Read),
 			{Title: "Names", Aside: link{Text: "All of them, as a list", URL: address + "/names"}, Tables: []table{names}},
 			{Title: "What was done", Aside: link{Text: "In the audit log", URL: withQuery("/audit", "object", c.ID)}, Tables: []table{steps}},
 		}
@@ -200,6 +202,20 @@ func showCase(req *request) error {
 		return err
 	}
 	return req.render("sections.html", h, sections)
+}
+
+// reportsOfCase links to the first abuse reports that are dealt with in the case.
+func reportsOfCase(v *visible.View, c *visible.Case) (links []link) {
+	read := 0
+	for r := range v.AbuseReports(true, "") {
+		if strings.EqualFold(r.CaseID, c.ID) {
+			links = append(links, link{Text: "Abuse report " + r.ID, URL: abuseReportURL(r)})
+		}
+		if read++; read == maxScannedRows/10 || len(links) == maxUsersListed {
+			break
+		}
+	}
+	return links
 }
 
 func secrecyText(isSecret bool) string {

@@ -23,6 +23,8 @@ const routineReason = "Ordered in the console"
 type change struct {
 	Head   head
 	Fields []field
+	// Tabs link to other changes of the same things.
+	Tabs []link
 	// Back is the page to return to when the change is done or cancelled.
 	Back string
 	// Subject is the object that is changed. For data without a history, BaseVersion is any text
@@ -42,6 +44,12 @@ type plan struct {
 	// there is nothing to do.
 	Button string
 	Rows   []difference
+	// Total sums up the rows, and stands above them.
+	Total string
+	// AllRows, if Rows has only some, returns all of them for a download.
+	AllRows func() *list
+	// Links lead to what has to be done elsewhere.
+	Links []link
 	// StartsUnticked leaves the boxes of the rows empty at first.
 	StartsUnticked bool
 	// Identity stands for inputs that the rows do not show. Like the rows, it must not change
@@ -87,6 +95,11 @@ func (p *plan) IsHarmful() bool {
 	return len(p.Warnings) > 0 || slices.Contains(harmfulVerbs, verb)
 }
 
+// HasTicks reports whether several rows can be unticked.
+func (p *plan) HasTicks() bool {
+	return len(slices.DeleteFunc(slices.Clone(p.Rows), func(r difference) bool { return r.Key == "" || r.Problem != "" })) > 1
+}
+
 // difference is a row of a preview.
 type difference struct {
 	Subject, Before, After string
@@ -106,6 +119,10 @@ type outcome struct {
 	Secret string
 	// Results has a row for each object of a change to many objects.
 	Results *table
+	// Links stand above the results, and lead to the undo, for example.
+	Links []link
+	// Download, if set, answers with a file instead of a page.
+	Download func() error
 	// Template, if any, is executed with Data.
 	Template string
 	Data     any
@@ -115,6 +132,7 @@ type outcome struct {
 type changePage struct {
 	Action, Back, Problem string
 	Early, Late           []field
+	Tabs                  []link
 	Plan                  *plan
 	More                  template.HTML
 	// Version, Entries and Rows are digests of what the viewer is shown: the object's version, the
@@ -162,7 +180,11 @@ func (req *request) serveChange(describe func(*request) (*change, error)) error 
 	if page.HasForm && req.r.Method != http.MethodPost && req.value("preview") == "" {
 		return req.showChange(c, page, nil)
 	}
-	if err := cmp.Or(req.preview(c, page), conflict); err != nil || !req.isConfirmed() {
+	err = cmp.Or(req.preview(c, page), conflict)
+	if err == nil && page.Plan.AllRows != nil && req.r.PostForm.Has("_all") {
+		return req.export(page.Plan.AllRows(), ".csv")
+	}
+	if err != nil || !req.isConfirmed() {
 		return req.showChange(c, page, cmp.Or(conflict, err))
 	}
 	if err := req.checkConfirmed(page); err != nil {
@@ -187,7 +209,7 @@ func (req *request) openChange(c *change) (page *changePage, conflict, err error
 		req.prefill(c.Fields)
 	}
 	query := req.r.URL.Query()
-	page = &changePage{Back: cmp.Or(c.Back, "/"), Once: newOnce(), IsUrgent: req.r.PostForm.Has("_urgent")}
+	page = &changePage{Tabs: c.Tabs, Back: cmp.Or(c.Back, "/"), Once: newOnce(), IsUrgent: req.r.PostForm.Has("_urgent")}
 	for _, f := range req.filled(c.Fields) {
 		query.Del(f.Name) // otherwise the query would tick an unticked box again
 		page.HasFile = page.HasFile || f.Kind == fieldFile
@@ -286,6 +308,9 @@ func (req *request) showChange(c *change, page *changePage, problem error) (err 
 }
 
 func (req *request) showOutcome(crumbs []link, done *outcome) error {
+	if done.Download != nil {
+		return done.Download()
+	}
 	if done.Secret == "" && done.Results == nil && done.Template == "" {
 		req.setFlash(done.Message)
 		return req.redirect(done.Next)

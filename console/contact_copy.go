@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"strings"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/query/contactcopy"
@@ -23,13 +22,16 @@ type copySection struct {
 	Table        table
 }
 
-// exportContact returns the form that makes a printable copy of all that is stored about a contact,
+// exportContact returns the form that makes a copy of all that is stored about a contact,
 // to be given to the person.
 func exportContact(req *request) (*change, error) {
 	id := req.path("name")
 	back := withQuery(pathTo("contacts", id), "at", req.value("at"))
 	return &change{
 		Head: head{Title: "Copy of the personal data of " + id, Crumbs: []link{{Text: "Contacts", URL: "/contacts"}, {Text: id, URL: back}}}, Back: back,
+		Fields: []field{{Name: "as", Label: "Form of the copy", Kind: fieldSelect, Late: true, Options: []option{
+			{"page", "A page to read and print"}, {"html", "A file to send, which any browser opens"}, {"json", "A file for programs (JSON)"},
+		}}},
 		Plan: func() (*plan, error) {
 			former, _, err := req.formerContact(registry.ContactID(id))
 			if err != nil {
@@ -45,7 +47,7 @@ func exportContact(req *request) (*change, error) {
 			}
 			return &plan{
 				Button: "Put on record and make the copy", Reason: "The person asked for a copy",
-				Rows: []difference{{Subject: "All that is stored about " + id, Before: "Hidden", After: "Shown to you as a page to print"}},
+				Rows: []difference{{Subject: "All that is stored about " + id, Before: "Hidden", After: "In a copy for you to hand out"}},
 				Warnings: []string{
 					"Read the copy before you hand it out. It names staff and requesters, and earlier versions may be those of another person. Records about names in secret cases are left out.",
 				},
@@ -65,6 +67,15 @@ func (req *request) makeCopy(id string) (*outcome, error) {
 	if err := json.Unmarshal(response.GetDocument(), &made); err != nil {
 		return nil, fmt.Errorf("read the copy: %w", err)
 	}
+	if as := req.value("as"); as == "html" || as == "json" {
+		return &outcome{Download: func() error {
+			if as == "html" {
+				return made.WriteHTML(req.download("personal-data-"+made.Contact+".html", "text/html; charset=utf-8"))
+			}
+			_, err := req.download("personal-data-"+made.Contact+".json", "application/json").Write(response.GetDocument())
+			return err
+		}}, nil
+	}
 	var page copyPage
 	for _, s := range made.Sections() {
 		t := table{Label: s.Title}
@@ -74,7 +85,7 @@ func (req *request) makeCopy(id string) (*outcome, error) {
 		for _, texts := range s.Rows {
 			var r row
 			for _, text := range texts {
-				r.Cells = append(r.Cells, cell{Text: strings.ReplaceAll(text, "\n", "; ")})
+				r.Cells = append(r.Cells, cell{Text: text})
 			}
 			t.Rows = append(t.Rows, r)
 		}
@@ -82,5 +93,6 @@ func (req *request) makeCopy(id string) (*outcome, error) {
 	}
 	return &outcome{
 		Message: "Personal data of the contact " + made.Contact, Template: "contact copy", Data: copyPage{Summary: made.Summary(), Sections: page.Sections},
+		Links: []link{{Text: "Save it as a file", URL: withQuery(req.r.URL.EscapedPath(), "at", req.value("at"), "as", "html")}},
 	}, nil
 }

@@ -147,11 +147,7 @@ func (p *customerPage) owedText() string {
 func (p *customerPage) toDoSection() recordSection {
 	t := table{Label: "To do", Columns: []column{{Label: "What"}, {Label: "Next step"}}}
 	add := func(text, action, address string) {
-		var step cell
-		if p.may(address) {
-			step = cell{Text: action, URL: address, Class: "nw"}
-		}
-		t.Rows = append(t.Rows, row{Cells: []cell{{Text: text}, step}})
+		t.Rows = append(t.Rows, row{Cells: []cell{{Text: text}, linkCell(p.allowedLink(action, address))}})
 	}
 	for _, r := range p.requests {
 		for _, held := range r.Held {
@@ -272,9 +268,7 @@ func (p *recordPage) customerAttributes() []recordAttribute {
 	value := phrase{request, {Text: state}}
 	if fee := open.RestoreFee(); fee != "" && open.State == invoice.RequestUnpaid {
 		value = append(value, link{Text: " The price includes a restore fee of " + fee + " " + open.Currency + ". "})
-		if address := feeWaiverAddress(open.Reference); p.v.may(address) {
-			value = append(value, link{Text: "Waive the fee", URL: address})
-		}
+		value = append(value, p.v.allowedLink("Waive the fee", feeWaiverAddress(open.Reference)))
 	}
 	return append(attrs, recordAttribute{Label: "Payment request", Value: value})
 }

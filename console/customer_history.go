@@ -82,10 +82,10 @@ func (p *customerPage) takeBackCell(r *registry.PaymentRequest, row uint64) cell
 	if bankPayment != 0 {
 		address = withQuery("/billing/unassign", "key", fmt.Sprint(bankPayment))
 	}
-	if !stands || !p.may(address) {
+	if !stands {
 		return cell{}
 	}
-	return cell{Text: "Take back", URL: address, Class: "nw"}
+	return linkCell(p.allowedLink("Take back", address))
 }
 
 func requestAddress(reference string) string {

@@ -112,6 +112,10 @@ func effectsOnDomain(tz timeZone, tx *store.ReadTx, d *registry.Domain, body pro
 		if core.GetsNewHolder(tx, d, registry.ContactID(c.GetRegistrant())) {
 			rows = append(rows, replacedContacts(orders.PartsOf(d)[orders.Contacts], c.GetRegistrant())...)
 		}
+		for _, set := range c.GetContacts() {
+			role := registry.ContactRole(set.GetRole())
+			add(roleLabel(role), contactsInRole(d, role), strings.Join(set.GetIds(), ", "))
+		}
 		if c.GetNameServers() != nil {
 			add("Name servers", strings.Join(asTexts(d.NameServerNames()), ", "), strings.Join(c.GetNameServers().GetNames(), ", "))
 		}

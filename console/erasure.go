@@ -2,18 +2,14 @@ package console
 
 import (
 	"cmp"
-	"fmt"
-	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/privacy"
-	"cadastre/query/person"
-	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -104,19 +100,22 @@ func listErasures(req *request) (*list, error) {
 				return invalid("after", "The address names no place in this list")
 			}
 			return req.view(func(tx *store.ReadTx) error {
-				tx.EachErasure(number, func(r *store.ErasureRecord) bool { return yield(erasureRow(req.zone, r, tx.LeftOf(r.ROID))) })
+				tx.EachErasure(number, func(r *store.ErasureRecord) bool { return yield(erasureRow(req.zone, tx, r)) })
 				return nil
 			})
 		},
 	}, nil
 }
 
-func erasureRow(tz timeZone, r *store.ErasureRecord, left []string) row {
+func erasureRow(tz timeZone, tx *store.ReadTx, r *store.ErasureRecord) row {
 	fields := r.FieldNames()
 	what := cell{Text: "Former values: " + strings.Join(fields, ", "), Value: strings.Join(fields, " ")}
 	switch {
 	case r.Kind != registry.ErasureOfContact:
 		what = cell{Text: "The " + r.About(), Value: r.About()}
+		if r.Kind == registry.ErasureOfReason {
+			what.Text = "The reason for a change of " + r.Subject
+		}
 	case r.IsWhole():
 		what.Text = "All personal data"
 	case r.IsOfSomeVersions():
@@ -127,83 +126,13 @@ func erasureRow(tz timeZone, r *store.ErasureRecord, left []string) row {
 		done = tz.minuteCell(r.DoneAt)
 	}
 	number := strconv.FormatUint(r.Number, 10)
-	cells := []cell{{Text: number}, {Text: string(r.ROID), Class: "m"}, what, {Text: r.By}, tz.minuteCell(r.At), done, {Text: strings.Join(left, ", ")}}
+	about := cell{Value: string(r.ROID)}
+	if first := tx.FirstVersionOf(r.ROID); first != nil {
+		about.Text, about.Class = first.Key, "m"
+		about.URL = withQuery(objectAddress(first.Kind, first.Key), "at", tz.inField(r.At.Add(time.Minute)))
+	}
+	cells := []cell{{Text: number}, about, what, {Text: r.By}, tz.minuteCell(r.At), done, {Text: strings.Join(tx.LeftOf(r.ROID), ", ")}}
 	return row{Cursor: number, Cells: cells}
-}
-
-func eraseContact(req *request) (*change, error) {
-	return &change{
-		Head: head{Title: "Erase personal data", Crumbs: erasureCrumbs()}, Back: erasuresPath,
-		Fields: []field{
-			{Name: "contact", Label: "Contact", Hint: "Its id or its ROID. It may be deleted already.", Required: true, Mono: true},
-			{Name: "what", Label: "What to erase", Kind: fieldSelect, Options: []option{
-				{"all", "All personal data, and delete the contact"}, {"former", "Only former values, whoever's they were, and keep the contact (--former)"},
-			}},
-			{Name: "keep", Label: "Related contacts to leave out", Hint: "Ids or ROIDs from the preview, with spaces between them.", Mono: true},
-			{Name: "take", Label: "Further contacts or versions of the person", Mono: true,
-				Hint: "Ids or ROIDs, with spaces between them. Write jane-1:2-3 for the second and third version in its history."},
-		},
-		Plan: func() (p *plan, err error) {
-			err = req.view(func(tx *store.ReadTx) error {
-				erase := &fsmpb.ContactErase{Id: req.value("contact"), Former: req.value("what") == "former", Keep: strings.Fields(req.value("keep"))}
-				planned, err := person.SuggestErasure(tx, erase, strings.Fields(req.value("take")))
-				if err != nil {
-					return err
-				}
-				p = req.planErasure(erase, planned)
-				if count := privacy.CountUnrelatedQuotes(fsm.Rules(), tx, planned.Contacts); count > 0 {
-					p.Warnings = append(p.Warnings,
-						counted(int(count), "note, reason or case about another object also loses", "notes, reasons and cases about other objects also lose")+
-							" this person's name, address or number. The export of the contact shows them.")
-				}
-				return addErasedContacts(req.visibleIn(tx), p, planned)
-			})
-			return p, err
-		},
-	}, nil
-}
-
-func (req *request) planErasure(erase *fsmpb.ContactErase, planned *person.Erasure) *plan {
-	var flags []string
-	if erase.GetFormer() {
-		flags = []string{"--former"}
-	}
-	for _, kept := range erase.GetKeep() {
-		flags = append(flags, "--keep="+kept)
-	}
-	for _, taken := range strings.Fields(req.value("take")) {
-		flags = append(flags, "--take="+taken)
-	}
-	return &plan{
-		Button: "Erase for good", Done: "The erasure has begun. The data leaves the files of all nodes within a week.", Dangerous: true,
-		Warnings: []string{"Nobody can undo this, not even by restoring a backup."},
-		Notes: []string{"The values are also removed from the notes, reasons, reports and messages that quote them. Who changed what and when remains.",
-			"Open cases, issued invoices and waiting bank payments keep their texts, and the list of erasures names them. Closing a case erases its texts.",
-			"The registrar of a contact that is deleted gets a message, without your name and reason."},
-		Lines:    []string{req.lineAbout([]string{"contact", "erase"}, flags, planned.Command.GetId())},
-		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactErase{ContactErase: planned.Command}}},
-	}
-}
-
-// addErasedContacts adds a row for each contact whose data is erased, and a warning if the person
-// has money left.
-func addErasedContacts(v *visible.View, p *plan, planned *person.Erasure) error {
-	for _, c := range planned.Contacts {
-		who, err := v.WhoIsErased(&c)
-		if err != nil {
-			return err
-		}
-		change := difference{Subject: fmt.Sprintf("Contact %s (%s)", c.ID, c.ROID), Before: "Deleted, with its history", After: "Erased: " + c.Summary()}
-		if c.IsDeleted || c.Stays {
-			change.Before = "Held by " + string(c.Sponsor)
-		}
-		change.Before = strings.TrimSpace(who + "\n" + change.Before)
-		p.Rows = append(p.Rows, change)
-		if warning := v.MoneyOfErased(&c); warning != "" && !slices.Contains(p.Warnings, warning) {
-			p.Warnings = append(p.Warnings, warning)
-		}
-	}
-	return nil
 }
 
 func changeRetention(req *request) (*change, error) {
@@ -249,7 +178,7 @@ func (req *request) planRetention(periods *fsmpb.RetentionSet) (*plan, error) {
 	}
 	counts, err := req.admin.Retention(req.ctx, &clusterpb.RetentionRequest{DryRun: set})
 	if err != nil {
-		p.Warnings = []string{"What is older could not be counted here. To count it, add --dry-run to the command below."}
+		p.Warnings = []string{"What is older could not be counted just now. To see how much would go, show the changes again."}
 	}
 	for _, s := range retentionSettings {
 		if older := s.older(counts); older > 0 {

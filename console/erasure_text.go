@@ -1,12 +1,16 @@
 package console
 
 import (
+	"fmt"
+	"slices"
 	"strconv"
 
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/privacy"
 	"cadastre/query/visible"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 const eraseTextPath = erasuresPath + "/text"
@@ -17,12 +21,18 @@ func eraseNoteAddress(n *visible.Note) string {
 }
 
 func eraseText(req *request) (*change, error) {
+	fields := []field{{Name: "name", Label: "About", Hint: "The name, id or case whose history has the text.", Required: true, Mono: true}}
+	which := field{Name: "which", Label: "Note or reason", Kind: fieldSelect, Options: []option{{Label: "Choose"}}}
+	about := req.value("name")
+	err := req.view(func(tx *store.ReadTx) error {
+		which.Options = append(which.Options, req.erasableTexts(tx, about)...)
+		return nil
+	})
+	if len(which.Options) > 1 {
+		fields = append(fields, which)
+	}
 	return &change{
-		Head: head{Title: "Erase a note or a reason", Crumbs: erasureCrumbs()}, Back: erasuresPath,
-		Fields: []field{
-			{Name: "name", Label: "About", Hint: "The name, id or ROID whose history has the text.", Required: true, Mono: true},
-			{Name: "which", Label: "Note or change", Hint: "The number of the note, or the svTRID of the change, such as 2-1534-0.", Required: true, Mono: true},
-		},
+		Head: head{Title: "Erase a note or a reason", Crumbs: erasureCrumbs()}, Back: erasuresPath, Fields: fields,
 		Plan: func() (p *plan, err error) {
 			name := req.value("name")
 			which := req.value("which")
@@ -43,7 +53,33 @@ func eraseText(req *request) (*change, error) {
 			})
 			return p, err
 		},
-	}, nil
+	}, err
+}
+
+// erasableTexts offers the notes about a name and the reasons for its latest changes, without their
+// words. The values are those that findText reads.
+func (req *request) erasableTexts(tx *store.ReadTx, name string) (options []option) {
+	if name == "" {
+		return nil
+	}
+	v := req.visibleIn(tx)
+	for _, n := range slices.Backward(v.NotesOf(name, maxNotesRead)) {
+		options = append(options, option{strconv.FormatUint(n.Number, 10), "Note by " + n.By + ", " + req.zone.minute(n.At)})
+	}
+	for _, o := range v.Objects(name) {
+		read := 0
+		tx.HistoryBack(o.ROID, func(version *store.Version) bool {
+			if version.Reason != "" && version.Reason != registry.ErasedText {
+				options = append(options, option{
+					fmt.Sprintf("%d-%d-%d", version.Term, version.Index, version.InEntry),
+					"Reason by " + req.doerOf(tx, &version.Cause) + ", " + req.zone.minute(version.At) + ": " + actionName(core.CauseVerb(&version.Cause), version.Kind),
+				})
+			}
+			read++
+			return read < maxVersionsRead
+		})
+	}
+	return options
 }
 
 // findText finds a note by its number, or a reason by the svTRID of its change.
@@ -60,5 +96,5 @@ func findText(v *visible.View, name, which string) (*fsmpb.TextErase, visible.Te
 			}
 		}
 	}
-	return nil, visible.Text{}, invalid("which", "This is neither the number of a note about "+name+" nor the svTRID of one of its changes")
+	return nil, visible.Text{}, invalid("which", "Choose one of the notes and reasons about "+name+", if there are any")
 }

@@ -56,6 +56,8 @@ type list struct {
 	// Bulk links to changes for several rows. They get the keys of the ticked rows as the values of
 	// "key".
 	Bulk []link
+	// AllMatches, if set, gives the list a box that sends it as "filter", for all rows of all pages.
+	AllMatches string
 	// Above and Below name templates that are executed with Data.
 	Above, Below string
 	Data         any

@@ -19,9 +19,6 @@ import (
 // is sent to the plan's page.
 const planWait = 5 * time.Second
 
-// planWords are the words of a form that starts a plan, such as "Lock", "Locked" and "name".
-type planWords struct{ verb, done, noun string }
-
 // previewPlan returns the preview of a change to many objects. Unless the change is an undo or has
 // more than maxBulkNames names, the viewer can untick single names.
 func (req *request) previewPlan(words planWords, action *fsmpb.PlanAction, names []string) (*plan, error) {
@@ -34,23 +31,24 @@ func (req *request) previewPlan(words planWords, action *fsmpb.PlanAction, names
 	}
 	counts := preview.Counts()
 	hasTicks := action.GetUndo() == nil && len(names) <= maxBulkNames
-	p := &plan{Dangerous: true, Notes: []string{"In all: " + plans.CountsText(counts, registry.PlanDraft) + "."}}
+	p := &plan{Dangerous: true, Total: "In all: " + plans.CountsText(counts, registry.PlanDraft) + "."}
 	if preview.Warning != "" {
-		p.Notes = append(p.Notes, preview.Warning)
+		p.Notes = append(p.Notes, req.zone.withReadableTimes(preview.Warning))
 	}
 	sample := preview.Sample(maxBulkNames)
 	for _, r := range sample {
 		p.Rows = append(p.Rows, planDifferences(r, hasTicks)...)
 	}
 	if more := len(preview.Rows) - len(sample); more > 0 {
-		p.Notes = append(p.Notes, fmt.Sprintf("%d of them are not shown here. The command line shows all with --dry-run.", more))
+		p.Total += " " + counted(more, "is", "are") + " not shown here."
+		p.AllRows = func() *list { return previewAsList(preview) }
 	}
 	if counts.Waiting == 0 {
 		return p, nil
 	}
 	p.Identity = hex.EncodeToString(preview.Digest())
-	p.Button = words.verb + " " + counted(int(counts.Waiting), words.noun, words.noun+"s")
-	p.Notes = append(p.Notes, "Their registrars get messages with your name and reason.")
+	p.Button = words.button(countedItems(preview, registry.ItemWaiting))
+	p.Notes = append(p.Notes, registrarsAreNotified)
 	p.Do = func() (*outcome, error) {
 		preview.Items = slices.DeleteFunc(preview.Items, func(item *fsmpb.PlanItem) bool {
 			return hasTicks && item.GetOutcome() == registry.ItemWaiting && !req.isTicked(item.GetName())
@@ -67,6 +65,15 @@ func (req *request) previewPlan(words planWords, action *fsmpb.PlanAction, names
 	return p, nil
 }
 
+// previewAsList returns all rows of a preview, for a download.
+func previewAsList(preview *plans.Preview) *list {
+	var rows []row
+	for _, r := range preview.Rows {
+		rows = append(rows, planItemRow(r))
+	}
+	return &list{Columns: planItemColumns(), Each: eachOfRows(rows, "")}
+}
+
 func planDifferences(r *clusterpb.PlanRow, hasTick bool) (rows []difference) {
 	name := r.GetItem().GetName()
 	if r.GetItem().GetOutcome() == registry.ItemUnchanged {
@@ -75,24 +82,16 @@ func planDifferences(r *clusterpb.PlanRow, hasTick bool) (rows []difference) {
 	if r.GetItem().GetOutcome() == registry.ItemWaiting {
 		var before, after []string
 		for _, c := range r.GetChanges() {
-			part := plans.PartText(c.GetPart()) + ": "
-			from := cmp.Or(c.GetFrom(), "changed")
-			to := cmp.Or(c.GetTo(), "as before")
-			if c.GetPart() == "statuses" {
-				part = ""
-				from = locksText(strings.Fields(from))
-				to = locksText(strings.Fields(to))
-			}
-			before = append(before, part+from)
-			after = append(after, part+to)
+			from, to := changeWords(c)
+			before, after = append(before, from), append(after, to)
 		}
-		rows = []difference{{Subject: name, Before: strings.Join(before, "; "), After: strings.Join(after, "; ")}}
+		rows = []difference{{Subject: name, Before: strings.Join(before, "\n"), After: strings.Join(after, "\n")}}
 		if hasTick {
 			rows[0].Key = name
 		}
 	}
-	for _, remark := range r.GetRemarks() {
-		rows = append(rows, difference{Subject: name, Problem: upperFirst(remark)})
+	for _, remark := range remarkTexts(r) {
+		rows = append(rows, difference{Subject: name, Problem: remark})
 	}
 	return rows
 }
@@ -108,7 +107,11 @@ func (req *request) planOutcome(words planWords, number uint64, preview *plans.P
 	if err != nil {
 		return done
 	}
-	done.Message = fmt.Sprintf("%s %d of %s.", words.done, p.GetChanged()+p.GetPartly(), counted(len(preview.Rows), words.noun, words.noun+"s"))
+	done.Message = words.report(int(p.GetChanged()+p.GetPartly()), len(preview.Rows))
+	if preview.Action.GetUndo() != nil {
+		done.Message = undoReport(p, preview)
+	}
+	done.Links = req.allowed(append(planActions(p), link{Text: fmt.Sprint("Show plan ", number), URL: planURL(number)}))
 	if !isShort {
 		return done
 	}
@@ -118,8 +121,8 @@ func (req *request) planOutcome(words planWords, number uint64, preview *plans.P
 	}
 	results := map[string]string{}
 	for _, r := range page.GetRows() {
-		usual := map[string]string{registry.ItemChanged: words.done, registry.ItemUnchanged: "Nothing to do"}[r.GetItem().GetOutcome()]
-		results[r.GetItem().GetName()] = cmp.Or(usual, strings.Join(r.GetRemarks(), "; "))
+		usual := map[string]string{registry.ItemChanged: "Done", registry.ItemUnchanged: "Nothing to do"}[r.GetItem().GetOutcome()]
+		results[r.GetItem().GetName()] = cmp.Or(usual, strings.Join(remarkTexts(r), "; "))
 	}
 	done.Results = &table{Label: "Results", Columns: []column{{Label: "Name"}, {Label: "Result"}}}
 	for _, r := range preview.Rows {

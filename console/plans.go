@@ -5,14 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
-	"strings"
 	"time"
 
 	"cadastre/admin/plans"
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 const plansPath = "/plans"
@@ -23,6 +24,7 @@ func planRoutes() []route {
 		{Path: plansPath, Access: readers, List: listPlans},
 		{Path: plansPath + "/{number}/objects", Access: readers, List: listPlanObjects},
 		{Path: plansPath + "/{number}/stop", Access: readers, Change: stopPlan},
+		{Path: plansPath + "/{number}/undo", Access: access{Staff: registry.SupportRole}, Change: undoPlan},
 		{Path: undoPath, Access: access{Staff: registry.SupportRole}, Change: undoForm},
 		{Path: surgesPath, Access: calls.AccessTo(clusterpb.Admin_Surges_FullMethodName), List: listSurges},
 		{Path: surgesPath + "/{registrar}/dismiss", Access: calls.AccessToSend(&fsmpb.SurgeDismiss{}), Change: dismissSurge},
@@ -30,6 +32,32 @@ func planRoutes() []route {
 }
 
 func planURL(number uint64) string { return fmt.Sprint(plansPath, "/", number, "/objects") }
+
+func planUndoURL(number uint64) string { return fmt.Sprint(plansPath, "/", number, "/undo") }
+
+// planActions returns the button that stops a plan while it runs, or undoes it afterwards.
+func planActions(p *clusterpb.Plan) []link {
+	switch {
+	case p.GetEndedAtMs() == 0:
+		return []link{{Text: "Stop it", URL: fmt.Sprint(plansPath, "/", p.GetNumber(), "/stop")}}
+	case p.GetChanged()+p.GetPartly() > 0:
+		return []link{{Text: "Undo this plan", URL: planUndoURL(p.GetNumber())}}
+	default:
+		return nil
+	}
+}
+
+// actionOfPlan says what a plan does.
+func (req *request) actionOfPlan(p *clusterpb.Plan) string {
+	text := upperFirst(p.GetAction())
+	_ = req.view(func(tx *store.ReadTx) error { // otherwise the words of the command line stay
+		if stored, found := tx.Plan(p.GetNumber()); found {
+			text = planActionText(req.zone, tx, core.ActionOfPlan(stored))
+		}
+		return nil
+	})
+	return text
+}
 
 func planCrumbs() []link { return []link{{Text: "Plans", URL: plansPath}} }
 
@@ -78,7 +106,8 @@ func listPlans(req *request) (*list, error) {
 				rows = append(rows, row{Cursor: number, Cells: []cell{
 					{Text: "Plan " + number, Value: number, URL: planURL(p.GetNumber()), Class: "nw"},
 					req.zone.minuteCell(time.UnixMilli(p.GetCreatedAtMs()).UTC()), {Text: p.GetAuthor()},
-					{Text: upperFirst(p.GetAction())}, {Text: p.GetReason()}, {Text: keyText(p.GetState()), Value: p.GetState()}, {Text: planCountsText(p)},
+					{Text: req.actionOfPlan(p), Value: upperFirst(p.GetAction())}, {Text: p.GetReason()},
+					{Text: keyText(p.GetState()), Value: p.GetState()}, {Text: planCountsText(p)},
 				}})
 			}
 			return rows
@@ -102,31 +131,16 @@ func listPlanObjects(req *request) (*list, error) {
 	}
 	number, onlyLeft := p.GetNumber(), req.value("show") == "left"
 	h := head{
-		Title: fmt.Sprint("Plan ", number), Crumbs: planCrumbs(),
-		Subtitle: fmt.Sprintf("%s, by %s. %s: %s.", upperFirst(p.GetAction()), p.GetAuthor(), keyText(p.GetState()), planCountsText(p)),
-	}
-	if p.GetEndedAtMs() == 0 {
-		h.Actions = []link{{Text: "Stop it", URL: fmt.Sprint(plansPath, "/", number, "/stop")}}
-	} else if p.GetChanged()+p.GetPartly() > 0 {
-		h.Actions = []link{{Text: "Reverse this plan", URL: withQuery(undoPath, "actor", fmt.Sprint("plan:", number), "preview", "1")}}
+		Title: fmt.Sprint("Plan ", number), Crumbs: planCrumbs(), Actions: planActions(p),
+		Subtitle: fmt.Sprintf("%s, by %s. %s: %s.", req.actionOfPlan(p), p.GetAuthor(), keyText(p.GetState()), planCountsText(p)),
 	}
 	return &list{
 		Head: h, Empty: "There is no such object in the plan.",
-		Tabs: []link{{Text: "All", URL: planURL(number), Main: !onlyLeft}, {Text: "What stays", URL: withQuery(planURL(number), "show", "left"), Main: onlyLeft}},
-		Columns: []column{
-			{Name: "name", Label: "Name"}, {Name: "kind", Label: "Kind"}, {Name: "result", Label: "Result"},
-			{Name: "changes", Label: "Changes"}, {Name: "left", Label: "What stays"},
-		},
+		Tabs:    []link{{Text: "All", URL: planURL(number), Main: !onlyLeft}, {Text: "What stays", URL: withQuery(planURL(number), "show", "left"), Main: onlyLeft}},
+		Columns: planItemColumns(),
 		Each: req.eachOfPlans(&clusterpb.PlansRequest{Plan: number, OnlyLeft: onlyLeft}, func(page *clusterpb.PlansResponse) (rows []row) {
 			for _, r := range page.GetRows() {
-				item := r.GetItem()
-				name := objectCell(registry.ObjectKind(item.GetKind()), item.GetName())
-				if item.GetRoid() == "" {
-					name.URL = ""
-				}
-				rows = append(rows, row{Cursor: fmt.Sprint(r.GetPosition() + 1), Cells: []cell{
-					name, {Text: plans.KindText(item)}, {Text: item.GetOutcome()}, {Text: plans.ChangesText(r)}, {Text: strings.Join(r.GetRemarks(), "; ")},
-				}})
+				rows = append(rows, planItemRow(r))
 			}
 			return rows
 		}),

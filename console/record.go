@@ -207,10 +207,13 @@ func (req *request) endOfDay(name string) (time.Time, error) {
 }
 
 // allowedLink returns a link to the address, or only its text if the viewer may not open the
-// address.
+// address. The text of an action then says which role it needs.
 func (req *request) allowedLink(text, address string) link {
-	if address == "" || !req.may(address) {
-		return link{Text: text}
+	if req.may(address) {
+		return link{Text: text, URL: address}
 	}
-	return link{Text: text, URL: address}
+	if role := req.lackedRole(address); role != "" {
+		text += " (needs " + role + ")"
+	}
+	return link{Text: text}
 }

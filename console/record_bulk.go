@@ -67,17 +67,18 @@ func filterOfDomains(query url.Values) url.Values {
 	return filter
 }
 
-// chosenNames returns the names that were pasted, or all that pass the filter of a list.
-func (req *request) chosenNames() (names []string, err error) {
+// chosenNames returns the names that were pasted, or all that pass the filter of a list. It refuses
+// more than limit.
+func (req *request) chosenNames(limit int) (names []string, err error) {
 	if req.value("filter") == "" {
-		return req.pastedNamesUpTo(registry.MaxPlanItems)
+		return req.pastedNamesUpTo(limit)
 	}
 	query, err := url.ParseQuery(req.value("filter"))
 	if err != nil || len(query) == 0 || filterOfDomains(query).Encode() != query.Encode() {
 		return nil, invalid("filter", "This is no filter of the list of domains. Choose the names there")
 	}
 	filter, part, err := recordKind{Kind: registry.KindDomain}.selection(req, query.Get)
-	for hasMore := true; err == nil && hasMore && len(names) <= registry.MaxPlanItems; hasMore = part.After != "" {
+	for hasMore := true; err == nil && hasMore && len(names) <= limit; hasMore = part.After != "" {
 		err = req.view(func(tx *store.ReadTx) (err error) {
 			part.After, err = filter.EachIn(req.ctx, tx, part, func(found *listing.Row) bool {
 				names = append(names, found.Cells[0])
@@ -86,45 +87,56 @@ func (req *request) chosenNames() (names []string, err error) {
 			return err
 		})
 	}
+	if err == nil && len(names) > limit {
+		return nil, invalid("filter", "More than "+formatCount(limit)+" names pass this filter. Narrow it in the list of domains")
+	}
 	return names, err
 }
 
 func (action bulkAction) form(req *request) (*change, error) {
-	h := head{Title: action.Verb + " names", Subtitle: action.Description, Crumbs: []link{{Text: "Domains", URL: "/domains"}}}
-	for _, other := range bulkActions() {
-		if other.Path != action.Path {
-			h.Actions = append(h.Actions, link{Text: other.Verb, URL: withQuery(other.Path, "filter", req.value("filter"))})
-		}
+	switch isOrder, err := req.ticksOnlyHouseNames(); {
+	case err != nil:
+		return nil, err
+	case isOrder && req.may(action.Order):
+		return nil, req.redirect(addressWith(action.Order, url.Values{"name": req.values("key")}))
 	}
-	choice := req.pastedNamesField()
-	if req.value("filter") != "" {
-		choice = field{Name: "filter", Label: "All names that pass this filter", Mono: true, Required: true}
-		choice.Hint = "It comes from the list of domains, and q is the text that you searched for. To choose other names, go back to that list."
-	}
-	return &change{Head: h, Back: "/domains", Fields: append([]field{choice}, action.Fields...), Plan: func() (*plan, error) { return action.plan(req) }}, nil
+	choice, chosen := req.choiceOfNames()
+	return &change{
+		Head: head{
+			Title: action.button("names"), Subtitle: strings.TrimSpace(action.Description + " " + chosen),
+			Crumbs: []link{{Text: "Domains", URL: "/domains"}},
+		},
+		Tabs: action.otherActions(req), Back: "/domains", Fields: append([]field{choice}, action.Fields...),
+		Plan: func() (*plan, error) { return action.plan(req) },
+	}, nil
 }
 
 func (action bulkAction) plan(req *request) (*plan, error) {
+	if action.EachName != nil {
+		return action.EachName(action, req)
+	}
 	wanted, arguments, err := action.read(req)
 	if err != nil || wanted == nil {
 		return &plan{Notes: []string{"Nothing yet: fill in what is to change, or choose another action above."}}, err
 	}
 	var level uint32
-	names, err := req.chosenNames()
+	names, err := req.chosenNames(registry.MaxPlanItems)
 	if err = cmp.Or(err, req.view(func(tx *store.ReadTx) error { level = tx.FeatureLevel(); return nil })); err != nil {
 		return nil, err
 	}
 	if level < registry.LevelPlans && action.Action == nil {
 		return action.planAtLevel6(req, names)
 	}
-	p, err := req.previewPlan(planWords{action.Verb, action.Done, "name"}, wanted, names)
+	p, err := req.previewPlan(action.planWords, wanted, names)
 	if err != nil {
 		return nil, err
 	}
 	if about := req.namedCase(); about != nil {
 		arguments = append(arguments, "--case-id", about.GetId())
 	}
-	p.UrgentUnder = holdRule(action.Add.Has(registry.StatusServerHold))
+	if action.Add.Has(registry.StatusServerHold) && p.Button != "" {
+		p.UrgentUnder, p.Warnings = registry.ApproveHold, append(p.Warnings, holdsWarning)
+	}
 	p.Lines = []string{req.reasoned(slices.Concat([]string{"domain"}, arguments, []string{"--names", "FILE"})...)}
 	return p, nil
 }
@@ -136,7 +148,7 @@ func (action bulkAction) planAtLevel6(req *request, names []string) (*plan, erro
 	}
 	p := &plan{
 		UrgentUnder: holdRule(action.Add.Has(registry.StatusServerHold)), Dangerous: true,
-		Notes: []string{"Their registrars get messages with your name and reason."},
+		Notes: []string{registrarsAreNotified},
 	}
 	commands := map[string]*fsmpb.Command{}
 	p.Do = func() (*outcome, error) { return action.do(req, p.Rows, commands), nil }
@@ -148,17 +160,14 @@ func (action bulkAction) planAtLevel6(req *request, names []string) (*plan, erro
 				continue
 			}
 			add := orders.Missing(asTexts(d.OwnStatuses()), asTexts(action.Add))
-			remove := []string(nil)
-			if action.Add == nil {
-				remove = serverLocks(registry.KindDomain, d.OwnStatuses())
-			}
+			remove := slices.DeleteFunc(asTexts(action.Remove), func(status string) bool { return !d.OwnStatuses().Has(registry.Status(status)) })
 			after := slices.Concat(orders.Missing(orders.Missing(asTexts(d.CaseStatuses), remove), asTexts(d.Statuses)), add)
 			r := difference{Subject: name, Key: name, Before: locksText(d.Statuses), After: locksText(after)}
 			if len(add)+len(remove) == 0 {
 				r.Problem = "Nothing to do"
 			} else {
 				commands[name] = statusCommand(registry.KindDomain, name, add, remove)
-				p.Button, p.Lines = action.Verb+" "+counted(len(commands), "name", "names"), append(p.Lines, req.statusLine(registry.KindDomain, name, add, remove))
+				p.Button, p.Lines = action.button(counted(len(commands), "name", "names")), append(p.Lines, req.statusLine(registry.KindDomain, name, add, remove))
 			}
 			p.Rows = append(p.Rows, r)
 		}
@@ -186,12 +195,12 @@ func (action bulkAction) do(req *request, rows []difference, commands map[string
 				result = cell{Text: req.explain(err), Class: "st stop"}
 			default:
 				done = done + 1
-				result = cell{Text: action.Done}
+				result = cell{Text: "Done"}
 			}
 		}
 		results.Rows = append(results.Rows, row{Cells: []cell{objectCell(registry.KindDomain, r.Subject), result}})
 	}
-	message := fmt.Sprintf("%s %d of %s.", action.Done, done, counted(len(rows), "name", "names"))
+	message := action.report(done, len(rows))
 	if waiting > 0 {
 		message += " " + counted(waiting, "waits", "wait") + " for a second person."
 	}

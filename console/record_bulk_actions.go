@@ -1,6 +1,7 @@
 package console
 
 import (
+	"slices"
 	"strings"
 
 	"cadastre/fsm/fsmpb"
@@ -9,49 +10,80 @@ import (
 
 // bulkAction is something that staff do to many names at once.
 type bulkAction struct {
-	Path, Verb, Done, Description string
-	// Add lists the statuses to set, and is used only if Action is nil. If Add is nil too, the
-	// action lifts all statuses that staff have set.
-	Add    registry.Statuses
+	Path, Description string
+	planWords
+	// Add and Remove list the statuses to set and to lift, if there is neither Action nor EachName.
+	Add, Remove registry.Statuses
+	// Order is the address of the house registrar's order that does the same. Ticked names go there
+	// if all are its own.
+	Order  string
 	Fields []field
 	// Action reads the form and returns what the plan is to do, or nil if the form asks for nothing
 	// yet. It also returns the equivalent arguments of "cadastre domain".
 	Action func(*request) (*fsmpb.PlanAction, []string, error)
+	// EachName previews an action for which there are no plans, and which takes a command for each
+	// name.
+	EachName func(bulkAction, *request) (*plan, error)
 }
 
 func bulkActions() []bulkAction {
 	inCase := caseField()
 	inCase.Late = false // the case is part of the plan, so it is needed before the preview
 	const keeps = "Empty: as it is."
+	hold := registry.Statuses{registry.StatusServerHold}
 	return []bulkAction{
-		{Path: "/domains/lock", Verb: "Lock", Done: "Locked", Description: "Their registrars can no longer change, delete or transfer them.", Add: registry.CaseLocks()},
-		{Path: "/domains/release", Verb: "Unlock", Done: "Unlocked", Description: "Lifts the locks and holds that staff set by hand. Those of a case, and a registry lock, stay."},
 		{
-			Path: "/domains/hold", Verb: "Hold", Done: "Held", Add: registry.Statuses{registry.StatusServerHold},
-			Description: "Takes them out of the DNS. If very many leave at once, the zone is not published until somebody confirms that.",
+			Path: "/domains/lock", planWords: planWords{"Lock", "Locked", ""}, Add: registry.CaseLocks(),
+			Description: "Their registrars can no longer change, delete or transfer them.",
 		},
-		{Path: "/domains/protect", Verb: "Protect", Done: "Protected", Description: "Puts them under registry lock, which also covers their hosts and contacts.", Action: bulkLock},
 		{
-			Path: "/domains/set", Verb: "Change", Done: "Changed", Description: "Replaces their registrant or name servers, whatever their locks.", Action: bulkSet,
-			Fields: []field{
-				{Name: "registrant", Label: "Registrant", Hint: "A contact of their registrar. " + keeps},
-				{Name: "ns", Label: "Name servers", Hint: "One on each line. " + keeps, Kind: fieldLines, Mono: true},
+			Path: "/domains/release", planWords: planWords{"Unlock", "Unlocked", ""},
+			Remove:      registry.CaseLocks().With(registry.StatusServerHold).With(registry.StatusServerRenewProhibited),
+			Description: "Lifts all locks that staff set by hand, and puts the names back into the DNS. Those of a case, and a registry lock, stay.",
+		},
+		{
+			Path: "/domains/hold", planWords: planWords{"Take", "Took", " out of the DNS"}, Add: hold,
+			Description: "If very many leave at once, the zone is not published until somebody confirms that.",
+		},
+		{
+			Path: "/domains/unhold", planWords: planWords{"Put", "Put", " back into the DNS"}, Remove: hold,
+			Description: "This is for names that staff took out by hand. Their other locks stay.",
+		},
+		{
+			Path: "/domains/protect", planWords: planWords{"Put", "Put", " under registry lock"}, Action: bulkLock,
+			Description: "This protects a valuable name, with its hosts and contacts, at its holder's wish.",
+		},
+		{
+			Path: "/domains/set", planWords: planWords{"Change", "Changed", ""}, Action: bulkSet, Order: "/do/domain/update",
+			Description: "Replaces their contacts or name servers, whatever their locks. What you leave empty stays as it is.",
+			Fields: slices.Concat([]field{
+				{Name: "ns", Label: "Name servers", Hint: "One on each line.", Kind: fieldLines, Mono: true},
 				{Name: "ds", Label: "DS records", Kind: fieldSelect, Options: []option{
 					{"", "Ask me if a signed name loses all its name servers"}, {keepDS, "Keep them"}, {removeDS, "Remove them"},
 				}},
-				inCase,
-			},
+				{Name: "registrant", Label: "Registrant", Hint: "The id of a contact of their registrar, as for the other roles."},
+			}, roleFields(&registry.Domain{}, ""), []field{inCase}),
 		},
 		{
-			Path: "/domains/transfer", Verb: "Transfer", Done: "Transferred",
+			Path: "/domains/renew", planWords: planWords{"Renew", "Renewed", ""}, EachName: bulkAction.planRenewals, Order: "/do/domain/renew",
+			Description: "Renews them for their registrars, whatever their locks.", Fields: renewalFields(),
+		},
+		{
+			Path: "/domains/transfer", planWords: planWords{"Transfer", "Transferred", ""},
 			Description: "Gives them to another registrar at once, free of charge.", Action: bulkTransfer,
 			Fields: []field{
 				{Name: "to", Label: "New registrar", Hint: "Its id.", Required: true},
 				{Name: "registrant", Label: "New registrant", Hint: "A contact of the new registrar; it replaces all contacts. " + keeps}, inCase,
 			},
 		},
-		{Path: "/domains/restore", Verb: "Restore", Done: "Restored", Description: "Takes back their deletion, free of charge.", Action: bulkRestore, Fields: []field{inCase}},
-		{Path: "/domains/delete", Verb: "Delete", Done: "Deleted", Description: "Deletes them as their registrars would, whatever their locks.", Action: bulkDelete, Fields: []field{inCase}},
+		{
+			Path: "/domains/restore", planWords: planWords{"Restore", "Restored", ""}, Action: bulkRestore, Order: "/do/domain/restore",
+			Description: "Takes back their deletion, free of charge.", Fields: []field{inCase},
+		},
+		{
+			Path: "/domains/delete", planWords: planWords{"Delete", "Deleted", ""}, Action: bulkDelete, Order: "/do/domain/delete",
+			Description: "Deletes them as their registrars would, whatever their locks.", Fields: []field{inCase},
+		},
 	}
 }
 
@@ -69,10 +101,9 @@ func (action bulkAction) read(req *request) (*fsmpb.PlanAction, []string, error)
 	if action.Action != nil {
 		return action.Action(req)
 	}
-	c := &fsmpb.DomainServerUpdate{AddStatuses: asTexts(action.Add)}
+	c := &fsmpb.DomainServerUpdate{AddStatuses: asTexts(action.Add), RemoveStatuses: asTexts(action.Remove)}
 	arguments := []string{"status", "--add", strings.Join(c.GetAddStatuses(), ",")}
 	if action.Add == nil {
-		c.RemoveStatuses = asTexts(registry.CaseLocks().With(registry.StatusServerHold).With(registry.StatusServerRenewProhibited))
 		arguments = []string{"status", "--remove", strings.Join(c.GetRemoveStatuses(), ",")}
 	}
 	return &fsmpb.PlanAction{Body: &fsmpb.PlanAction_DomainServerUpdate{DomainServerUpdate: c}}, arguments, nil
@@ -87,6 +118,11 @@ func bulkSet(req *request) (_ *fsmpb.PlanAction, arguments []string, err error) 
 	arguments = append([]string{"set"}, req.filledFlags("registrant", "ns")...)
 	if req.value("registrant") != "" {
 		c.Registrant = new(req.value("registrant"))
+	}
+	for _, role := range asTexts(contactRoles) {
+		if req.value(role) != "" {
+			arguments = append(arguments, req.setRole(c, role)...)
+		}
 	}
 	if req.value("ds") == removeDS {
 		c.Ds = &fsmpb.DelegationSignerSet{}

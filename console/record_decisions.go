@@ -60,7 +60,7 @@ func decideLock(req *request, r *record) *change {
 	return &change{Head: head{Title: "Put " + r.Key + " under registry lock"}, Plan: func() (*plan, error) {
 		c := &fsmpb.DomainLock{Name: r.Key}
 		p := &plan{
-			Button: "Lock " + r.Key, Done: r.Key + " is under registry lock.",
+			Button: "Put " + r.Key + " under registry lock", Done: r.Key + " is under registry lock.",
 			Notes: []string{"Its registrar cannot change, delete or transfer it, nor change the hosts below it. Renewal goes on."},
 		}
 		return req.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainLock{DomainLock: c}}, c, "lock", r.Key)
@@ -73,15 +73,18 @@ func decideUnlock(req *request, r *record) *change {
 		Head: head{Title: "Lift the registry lock of " + r.Key}, Fields: []field{{Name: "for", Label: "How long", Kind: fieldSelect, Options: spans, Value: "2h"}},
 		Plan: func() (*plan, error) {
 			span, err := time.ParseDuration(req.value("for"))
-			if err != nil || !slices.ContainsFunc(spans, func(o option) bool { return o.Value == req.value("for") }) {
+			chosen := slices.IndexFunc(spans, func(o option) bool { return o.Value == req.value("for") })
+			if err != nil || chosen < 0 {
 				return nil, invalid("for", "Choose for how long")
 			}
 			c := &fsmpb.DomainUnlock{Name: r.Key, Seconds: uint32(span / time.Second)}
 			arguments := []string{"unlock", r.Key}
+			p := &plan{Button: "Lift the registry lock permanently", Done: "The registry lock of " + r.Key + " is lifted permanently.", Dangerous: true}
 			if span > 0 {
 				arguments = append(arguments, "--for", req.value("for"))
+				length := strings.ToLower(spans[chosen].Label)
+				p.Button, p.Done = "Lift the registry lock "+length, "The registry lock of "+r.Key+" is lifted "+length+". Then it comes back."
 			}
-			p := &plan{Button: "Lift the registry lock", Done: "The registry lock of " + r.Key + " is lifted.", Dangerous: true}
 			return req.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainUnlock{DomainUnlock: c}}, c, arguments...)
 		},
 	}
@@ -94,7 +97,7 @@ func decideTransfer(req *request, r *record) *change {
 		return nil
 	})
 	return &change{
-		Head: head{Title: "Give " + r.Key + " to another registrar"},
+		Head: head{Title: "Transfer " + r.Key + " to another registrar"},
 		Fields: []field{
 			to, {
 				Name: "registrant", Label: "New registrant",
@@ -156,22 +159,34 @@ func decideRestore(req *request, r *record) *change {
 	}}
 }
 
-func decideRenew(req *request, r *record) *change {
+func renewalFields() []field {
 	payers := []option{{"", "Its registrar, at the usual price"}, {"true", "Nobody: it is free"}}
+	return []field{
+		{Name: "years", Label: "Years", Value: "1", Required: true}, {Name: "free", Label: "Who pays", Kind: fieldSelect, Options: payers}, caseField(),
+	}
+}
+
+// renewalOf reads renewalFields. It also returns the equivalent arguments of "cadastre domain".
+func (req *request) renewalOf(name string) (*fsmpb.DomainServerRenew, []string, error) {
+	years, err := strconv.ParseUint(req.value("years"), 10, 8)
+	if err != nil || years == 0 {
+		return nil, nil, invalid("years", "A period is a number of years")
+	}
+	c := &fsmpb.DomainServerRenew{Name: name, PeriodYears: uint32(years), Free: req.value("free") == "true", Case: req.namedCase()}
+	arguments := []string{"renew", name, "--years", fmt.Sprint(years)}
+	if c.GetFree() {
+		arguments = append(arguments, "--free")
+	}
+	return c, arguments, nil
+}
+
+func decideRenew(req *request, r *record) *change {
 	return &change{
-		Head: head{Title: "Renew " + r.Key + " for its registrar"},
-		Fields: []field{
-			{Name: "years", Label: "Years", Value: "1", Required: true}, {Name: "free", Label: "Who pays", Kind: fieldSelect, Options: payers}, caseField(),
-		},
+		Head: head{Title: "Renew " + r.Key + " for its registrar"}, Fields: renewalFields(),
 		Plan: func() (*plan, error) {
-			years, err := strconv.ParseUint(req.value("years"), 10, 8)
-			if err != nil || years == 0 {
-				return nil, invalid("years", "A period is a number of years")
-			}
-			c := &fsmpb.DomainServerRenew{Name: r.Key, PeriodYears: uint32(years), Free: req.value("free") == "true", Case: req.namedCase()}
-			arguments := []string{"renew", r.Key, "--years", fmt.Sprint(years)}
-			if c.GetFree() {
-				arguments = append(arguments, "--free")
+			c, arguments, err := req.renewalOf(r.Key)
+			if err != nil {
+				return nil, err
 			}
 			p := &plan{Button: "Renew " + r.Key, Done: r.Key + " is renewed.", Notes: []string{"It is renewed whatever its locks."}}
 			return req.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerRenew{DomainServerRenew: c}}, c, arguments...)
@@ -182,11 +197,17 @@ func decideRenew(req *request, r *record) *change {
 // replaceableFields returns the fields that a decision can replace, with the domain's values. Their
 // names are those of the command line's flags.
 func replaceableFields(d *registry.Domain) []field {
+	return slices.Concat(
+		[]field{{Name: "registrant", Label: "Registrant", Hint: "The id of a contact of its registrar, as for the other roles.", Value: string(d.Registrant)}},
+		roleFields(d, ""), delegationFields(d),
+		[]field{{Name: "price-class", Label: "Price class", Hint: "Its class on the list of premium names. Empty: the usual prices.", Value: d.PriceClass}},
+	)
+}
+
+func delegationFields(d *registry.Domain) []field {
 	return []field{
-		{Name: "registrant", Label: "Registrant", Hint: "A contact of its registrar.", Value: string(d.Registrant)},
 		{Name: "ns", Label: "Name servers", Hint: "One on each line.", Kind: fieldLines, Mono: true, Value: strings.Join(asTexts(d.NameServerNames()), "\n")},
 		{Name: "ds", Label: "DS records", Hint: "On each line: key tag, algorithm, digest type, digest.", Kind: fieldLines, Mono: true, Value: strings.Join(signerLines(d.DS), "\n")},
-		{Name: "price-class", Label: "Price class", Hint: "Its class on the list of premium names. Empty: the usual prices.", Value: d.PriceClass},
 	}
 }
 
@@ -195,13 +216,16 @@ func decideSet(req *request, r *record) *change {
 	afterDS := slices.IndexFunc(fields, func(f field) bool { return f.Name == "ds" }) + 1
 	fields = slices.Insert(fields, afterDS, dsChoiceFields(r.Domain)...)
 	return &change{
-		Head: head{Title: "Replace the registrant or name servers of " + r.Key}, Fields: append(fields, caseField()),
+		Head: head{Title: "Replace the contacts or name servers of " + r.Key}, Fields: append(fields, caseField()),
 		Plan: func() (_ *plan, err error) {
 			c := &fsmpb.DomainServerSet{Name: r.Key, Case: req.namedCase()}
 			var flags []string
 			for _, f := range replaceableFields(r.Domain) {
 				switch value := req.value(f.Name); {
 				case value == f.Value:
+					continue
+				case slices.Contains(contactRoles, registry.ContactRole(f.Name)):
+					flags = append(flags, req.setRole(c, f.Name)...)
 					continue
 				case f.Name == "registrant":
 					c.Registrant = &value

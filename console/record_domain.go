@@ -126,9 +126,8 @@ func (p *recordPage) domainAttributes() (attrs []recordAttribute) {
 		attrs = append(attrs, p.customerAttributes()...)
 	}
 	var contacts phrase
-	roles := map[registry.ContactRole]string{registry.RoleAdmin: "administrative", registry.RoleTech: "technical", registry.RoleBilling: "billing"}
 	for _, c := range d.Contacts {
-		contacts = append(contacts, link{Text: ", "}, p.linkTo(registry.KindContact, string(c.ID)), link{Text: " for " + roles[c.Role]})
+		contacts = append(contacts, link{Text: ", "}, p.linkTo(registry.KindContact, string(c.ID)), link{Text: " for " + roleAdjective(c.Role)})
 	}
 	if contacts != nil {
 		attrs = append(attrs, recordAttribute{Label: "Contacts", Value: append(contacts[1:], link{Text: " matters"})})
@@ -224,8 +223,8 @@ func (p *recordPage) staffActions() (first, further []link) {
 	d := p.r.Domain
 	first = []link{{Text: "Change locks", URL: p.Address + "/locks"}}
 	further = []link{
-		{Text: "Replace registrant or name servers", URL: p.Address + "/set"},
-		{Text: "Give to another registrar", URL: p.Address + "/transfer"}, {Text: "Delete", URL: p.Address + "/delete"},
+		{Text: "Replace contacts or name servers", URL: p.Address + "/set"},
+		{Text: "Transfer to another registrar", URL: p.Address + "/transfer"}, {Text: "Delete", URL: p.Address + "/delete"},
 	}
 	hold := (link{Text: "Take out of the DNS", URL: p.Address + "/status?add=serverHold"})
 	switch {
@@ -286,18 +285,16 @@ func (p *recordPage) offerDomainActions() {
 		}
 	}
 	if d.IsLocked() && d.UnlockedUntil.IsZero() {
-		further = append(further, link{Text: "Lift the registry lock", URL: p.Address + "/unlock?preview=1"}, own("Lift the registry lock", "unlock"))
+		further = append(further, link{Text: "Lift the registry lock", URL: p.Address + "/unlock"}, own("Lift the registry lock", "unlock"))
 	} else {
 		further = append(further, link{Text: "Put under registry lock", URL: p.Address + "/lock"})
 	}
 	if d.Pending != nil && p.v.isStaff() {
 		first = append(first, link{Text: "Decide", URL: proposalAddress(d.Pending.Proposal), Main: true})
 	}
-	section := recordSection{Title: "Further changes", Links: p.v.allowed(further)}
-	if len(section.Links) == 0 && !p.v.isStaff() {
+	section := recordSection{Title: "Further changes", Links: p.v.allowedOrExplained(further)}
+	if len(section.Links) == 0 {
 		section.Text = phrase{{Text: "None that you can make now."}}
-	} else if len(section.Links) == 0 {
-		section.Text = phrase{{Text: "Staff with the support role can lock, transfer and delete a name."}}
 	}
 	p.head.Actions = first
 	p.Sections = append(p.Sections, section)

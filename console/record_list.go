@@ -135,18 +135,7 @@ func (k recordKind) describeDomains(req *request, tx *store.ReadTx, l *list) {
 	if req.value("status") == lockedWithoutCase {
 		l.Head.Subtitle = "Names with a lock or hold that staff set by hand, not through a case or a registry lock."
 	}
-	for _, action := range bulkActions() {
-		if action.Action != nil {
-			continue // the forms of the other bulk actions link to this one
-		}
-		l.Bulk = append(l.Bulk, link{Text: action.Verb, URL: action.Path})
-		l.Head.Actions = append(l.Head.Actions, link{Text: action.Verb + " a list of names", URL: action.Path})
-	}
-	l.Bulk = append(l.Bulk, link{Text: "Open a case", URL: openCasePath},
-		link{Text: "Renew", URL: "/do/domain/renew"}, link{Text: "Change", URL: "/do/domain/update"}, link{Text: "Delete", URL: "/do/domain/delete"})
-	if filter := filterOfDomains(req.r.URL.Query()); len(filter) > 0 {
-		l.Bulk = append(l.Bulk, link{Text: "Take all that match instead", URL: withQuery("/domains/set", "filter", filter.Encode())})
-	}
+	req.offerBulkActions(l)
 }
 
 func (req *request) stateOptions() []option {
@@ -154,7 +143,7 @@ func (req *request) stateOptions() []option {
 		{"", "Any"}, {"ok", "Active"}, {expiredNames, "Expired"}, {"inactive", "No name servers"},
 		{"addPeriod", "New"}, {"autoRenewPeriod", "Just renewed automatically"},
 		{"pendingCreate", "Waits for review"}, {"pendingTransfer", "Transfer requested"}, {"pendingDelete", "Deleted"}, {"redemptionPeriod", "Can be restored"},
-		{"pendingRestore", "Being restored"}, {"serverHold", "Held by the registry"}, {"clientHold", "Held by its registrar"},
+		{"pendingRestore", "Being restored"}, {"serverHold", "Taken out of the DNS by the registry"}, {"clientHold", "Taken out of the DNS by its registrar"},
 		{"serverTransferProhibited", "Registry bars transfer"}, {"clientTransferProhibited", "Registrar bars transfer"},
 	}
 	if req.isStaff() {

@@ -13,8 +13,10 @@ import (
 const (
 	// registrarIsNotified is the note below the preview of a change that staff make to a
 	// registrar's object.
-	registrarIsNotified = "Its registrar gets a message with your name and reason."
-	holdWarning         = "Its web sites and mail stop working, and so may names whose servers are under it."
+	registrarIsNotified   = "Its registrar gets a message with your name and reason."
+	registrarsAreNotified = "Their registrars get messages with your name and reason."
+	holdWarning           = "Its web sites and mail stop working, and so may names whose servers are under it."
+	holdsWarning          = "Their web sites and mail stop working, and so may names whose servers are under them."
 )
 
 // ownLocks returns the server statuses that staff have set by hand, as opposed to those that come
@@ -54,6 +56,8 @@ func changeStatus(req *request, r *record) *change {
 	title := "Change the locks of " + r.Key
 	if slices.Contains(req.values("add"), string(registry.StatusServerHold)) {
 		title = "Take " + r.Key + " out of the DNS"
+	} else if slices.Equal(req.values("remove"), []string{string(registry.StatusServerHold)}) {
+		title = "Put " + r.Key + " back into the DNS"
 	}
 	return &change{
 		Head: head{Title: title}, Fields: []field{{Name: "add", Kind: fieldHidden}, {Name: "remove", Kind: fieldHidden}},
@@ -85,9 +89,11 @@ func (req *request) planLocks(r *record, add, remove []string) (*plan, error) {
 		p.UrgentUnder = registry.ApproveHold
 		p.Warnings = []string{holdWarning}
 		if r.Statuses.Has(registry.StatusServerHold) {
-			p.Button = "Add a second hold"
-			p.Warnings = []string{"A case has taken it out of the DNS already. This hold stays when the case closes."}
+			p.Button = "Keep " + r.Key + " out of the DNS"
+			p.Warnings = []string{"A case has taken it out of the DNS already. With this, it stays out when the case closes."}
 		}
+	case len(add) == 0 && slices.Equal(remove, []string{hold}):
+		p.Button = "Put " + r.Key + " back into the DNS"
 	case len(add) == 0:
 		p.Button = "Lift " + counted(len(remove), "lock", "locks")
 	}
@@ -96,7 +102,7 @@ func (req *request) planLocks(r *record, add, remove []string) (*plan, error) {
 	}
 	for _, status := range remove {
 		if r.Domain != nil && r.Domain.CaseStatuses.Has(registry.Status(status)) {
-			p.Notes = append(p.Notes, "A case or the registry lock has set "+status+" too, and keeps it in force.")
+			p.Notes = append(p.Notes, "A case or the registry lock keeps this in force: "+lockDescription(registry.Status(status))+".")
 		}
 	}
 	return p, nil
@@ -168,15 +174,18 @@ func statusCommand(kind registry.ObjectKind, key string, add, remove []string) *
 	return c
 }
 
-func writeNote(req *request, r *record) *change {
+func writeNote(req *request, r *record) *change { return req.noteForm(r.Key) }
+
+// noteForm returns the form that writes a note about a name, an id or the number of a case.
+func (req *request) noteForm(about string) *change {
 	return &change{
-		Head: head{Title: "Write a note on " + r.Key}, Fields: []field{{Name: "text", Label: "Note", Required: true, Late: true}},
+		Head: head{Title: "Write a note on " + about}, Fields: []field{{Name: "text", Label: "Note", Required: true, Late: true}},
 		Plan: func() (*plan, error) {
 			return &plan{
 				Button: "Keep the note", Done: "The note is kept.", NoReason: true,
 				Notes:    []string{"The note is kept permanently, with your name and the time. Only staff see it."},
-				Lines:    []string{commandLine("note", "add", "--", r.Key, cmp.Or(req.value("text"), "TEXT"))},
-				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_NoteAdd{NoteAdd: &fsmpb.NoteAdd{Name: r.Key, Text: req.value("text")}}}},
+				Lines:    []string{commandLine("note", "add", "--", about, cmp.Or(req.value("text"), "TEXT"))},
+				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_NoteAdd{NoteAdd: &fsmpb.NoteAdd{Name: about, Text: req.value("text")}}}},
 			}, nil
 		},
 	}

@@ -39,7 +39,7 @@ func (p *recordPage) describeObject() error {
 			return err
 		}
 	}
-	if p.r.Kind == registry.KindContact {
+	if isContact && !p.isErased() {
 		p.head.Actions = append(p.head.Actions, erasureLink(p.r.ROID))
 	}
 	if isContact {
@@ -54,7 +54,15 @@ func (p *recordPage) describeObject() error {
 	return nil
 }
 
+// isErased reports whether the page is that of a contact whose personal data are all erased.
+func (p *recordPage) isErased() bool {
+	return p.r.Kind == registry.KindContact && p.tx.IsErased(p.r.ROID)
+}
+
 func (p *recordPage) objectAttributes() (attrs []recordAttribute) {
+	if p.isErased() {
+		return []recordAttribute{textAttribute("Personal data", "Erased")}
+	}
 	if p.r.Kind == registry.KindContact && !p.look.Opens(p.r.Contact()) {
 		return []recordAttribute{{Label: "Personal data", Value: append(phrase{{Text: "Hidden. "}}, p.disclosing(p.r.Key)...)}}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"cadastre/admin/diagnose"
 	"cadastre/epp/orders"
+	"cadastre/fsm/core"
 	"cadastre/query/history"
 	"cadastre/query/search"
 	"cadastre/query/visible"
@@ -20,9 +21,6 @@ import (
 const (
 	// maxVersionsRead bounds how far one page looks into the past of an object.
 	maxVersionsRead = 300
-	// maxNotesRead is the number of notes that are read, which is as many as the command line
-	// shows. A page lists the latest maxNotesListed of them.
-	maxNotesRead, maxNotesListed = 1000, 50
 	// maxUsersListed is the number of names that an object's page lists as its users.
 	maxUsersListed = 15
 )
@@ -124,6 +122,8 @@ func (k recordKind) read(req *request) (*recordPage, error) {
 			p.Subtitle = phrase{{Text: "Gone since " + req.zone.day(p.r.End.At) + ". This is how it was last."}}
 			if p.r.Domain != nil {
 				p.Subtitle[0].Text += req.availability(tx, key)
+			} else if p.isErased() {
+				p.Subtitle[0].Text = "Gone since " + req.zone.day(p.r.End.At) + ". Its personal data have been erased."
 			}
 		} else if !p.isPresent {
 			p.Subtitle = phrase{{Text: "This is how it was on " + req.zone.minute(at) + " " + req.zone.name() + ". "}, {Text: "Show it as it is today", URL: p.Address}}
@@ -137,7 +137,7 @@ func (k recordKind) read(req *request) (*recordPage, error) {
 func (k recordKind) absent(req *request, tx *store.ReadTx, key string, at time.Time) error {
 	switch {
 	case !at.IsZero():
-		return notFound("There was no such " + k.OneWord + " on " + req.zone.day(at))
+		return k.absentAt(req, tx, key, at)
 	case !req.seesEverything():
 		return notFound("There is no such " + k.OneWord + " among those that you may see")
 	case k.Kind != registry.KindDomain || key == "":
@@ -152,6 +152,27 @@ func (k recordKind) absent(req *request, tx *store.ReadTx, key string, at time.T
 	}
 	e := diagnose.Explain(key, facts)
 	return notFound(strings.Join(append([]string{e.Sentence}, e.Evidence...), " ") + req.availability(tx, key))
+}
+
+// absentAt is absent for a time in the past. It says only what the register knows, which is nothing
+// about the time before an import.
+func (k recordKind) absentAt(req *request, tx *store.ReadTx, key string, at time.Time) error {
+	day := req.zone.day(at)
+	for _, roid := range tx.ROIDsOf(k.Kind, key) {
+		first := newRecord(tx.FirstVersionOf(roid))
+		if req.seesRecord(first) && first.At.After(at) && describeCause(&first.Cause).Has(core.IsImport) {
+			return notFound(fmt.Sprintf("The history of %s begins with its import on %s, so this register cannot say how it was on %s. The import says that it has existed since %s",
+				first.Key, req.zone.day(first.At), day, req.zone.day(first.CreatedAt)))
+		}
+	}
+	if tld, isInside := tx.TLDOf(registry.DomainName(key)); isInside && k.isNamed() && req.seesTLD(tld.Name) && tld.CreatedAt.After(at) {
+		return notFound(fmt.Sprintf("The history of .%s begins on %s, so this register cannot say whether there was such a %s on %s",
+			tld.Name, req.zone.day(tld.CreatedAt), k.OneWord, day))
+	}
+	if !req.seesEverything() {
+		return notFound("Among those that you may see, the register has no such " + k.OneWord + " on record for " + day)
+	}
+	return notFound("The register has no such " + k.OneWord + " on record for " + day)
 }
 
 // availability returns a sentence with the price of a name that can be registered, and "" for any
@@ -301,7 +322,9 @@ func (p *recordPage) lifting(status registry.Status) link {
 	case c != nil:
 		return p.action("Release from the case", withQuery(pathTo("cases", c.ID, "release"), "names", p.r.Key, "preview", "1"), "The support role can")
 	case !slices.Contains(p.r.ownLocks(), string(status)) && p.r.Domain.IsLocked():
-		return p.action("Lift the registry lock", p.Address+"/unlock?preview=1", "The support role can")
+		return p.action("Lift the registry lock", p.Address+"/unlock", "The support role can")
+	case status == registry.StatusServerHold:
+		return p.action("Put back into the DNS", withQuery(p.Address+"/status", "remove", string(status)), "The support role can")
 	default:
 		return p.action("Lift the lock", withQuery(p.Address+"/status", "remove", string(status)), "The support role can")
 	}
@@ -314,46 +337,6 @@ func (p *recordPage) action(text, address, allowedRoles string) link {
 		return link{Text: allowedRoles}
 	}
 	return link{Text: text, URL: address}
-}
-
-// addNotes adds the section with the object's open cases and staff's notes. Only staff get it.
-func (p *recordPage) addNotes() {
-	if !p.v.isStaff() {
-		return
-	}
-	all := table{Label: "Open cases, then notes", Columns: []column{{Label: "Since"}, {Label: "What"}, {Label: "Who", Right: true}}}
-	for _, c := range p.cases {
-		what := p.v.allowedLink(caseTitle(c)+": "+p.read(c.Reason), objectAddress(registry.KindCase, c.ID))
-		all.Rows = append(all.Rows, row{Cells: []cell{{Text: p.v.zone.minute(c.OpenedAt), Class: "soft nw"}, linkCell(what), {Text: c.OpenedBy, Class: "nw"}}})
-	}
-	notes := append(p.view().NotesOf(p.r.Key, maxNotesRead), p.view().NotesOf(string(p.r.ROID), maxNotesRead)...)
-	slices.SortStableFunc(notes, func(a, b visible.Note) int { return a.At.Compare(b.At) })
-	mayErase := len(notes) > 0 && p.v.may(eraseTextPath)
-	if mayErase {
-		all.Columns = append(all.Columns, column{Label: "Action", Right: true})
-		for i := range all.Rows {
-			all.Rows[i].Cells = append(all.Rows[i].Cells, cell{})
-		}
-	}
-	for _, n := range slices.Backward(notes[max(0, len(notes)-maxNotesListed):]) {
-		cells := []cell{{Text: p.v.zone.minute(n.At), Class: "soft nw"}, {Text: p.read(n.Text), Class: "brk"}, {Text: n.By, Class: "nw"}}
-		if mayErase {
-			cells = append(cells, cell{Text: "Erase the note", URL: eraseNoteAddress(&n), Class: "nw"})
-		}
-		all.Rows = append(all.Rows, row{Cells: cells})
-	}
-	section := recordSection{Title: "Cases and notes", Text: phrase{{Text: "None. Only staff see notes."}}}
-	if len(all.Rows) > 0 {
-		section.Tables = []table{all}
-		section.Text = nil
-	}
-	if len(notes) > maxNotesListed {
-		section.Text = phrase{{Text: "Earlier notes: " + commandLine("history", p.r.Key)}}
-	}
-	if p.isPresent && p.v.may(p.Address+"/note") {
-		section.Aside = link{Text: "Write a note", URL: p.Address + "/note"}
-	}
-	p.Sections = append(p.Sections, section)
 }
 
 // offersHouseOrder reports whether staff can give orders for the object as the house registrar.

@@ -21,7 +21,8 @@ type head struct {
 	// links, the page's file defines a template named "FILE how" instead, such as "domain.html
 	// how".
 	Subtitle string
-	// Actions are buttons; those that the viewer may not open are left out.
+	// Actions are buttons; those that the viewer may not open are left out, and a line says which
+	// roles they need.
 	Actions []link
 	// Live makes the browser keep refreshing the headline, and the elements that have an id and
 	// data-live, until the viewer pauses that.
@@ -49,6 +50,7 @@ type layout struct {
 	Menu          []menuGroup
 	Who, Flash    string
 	Search        string
+	RolesNeeded   string
 	// Registry is the name of the registry, and Help the address of the help for the page.
 	Registry, Help string
 	// Logo is the address of the registry's logo, if it has one.
@@ -67,8 +69,9 @@ func (req *request) render(file string, h head, data any) error {
 	if err != nil {
 		return err
 	}
+	needed := req.rolesNeeded(h.Actions)
 	h.Actions = req.allowed(h.Actions)
-	page := &layout{head: h, Registry: "Cadastre", Assets: req.server.assets.version, Now: req.now, IsReadOnly: req.isReadOnly}
+	page := &layout{head: h, RolesNeeded: needed, Registry: "Cadastre", Assets: req.server.assets.version, Now: req.now, IsReadOnly: req.isReadOnly}
 	if page.Body, err = req.fragment(file, data); err != nil {
 		return err
 	}

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -9,7 +8,6 @@ import (
 	"time"
 
 	"cadastre/epp/orders"
-	"cadastre/fsm"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
@@ -35,8 +33,12 @@ type moment struct {
 	Removed, Added []string
 	Who, Reason    string
 	Undo           link
-	isOfRegistrar  bool
-	hasMoney       bool
+	// Plan links to the change of many names of which this was a part.
+	Plan link
+	// Extensions counts the extensions of a deadline that follow each other in this moment.
+	Extensions    int
+	isOfRegistrar bool
+	hasMoney      bool
 }
 
 func (m *moment) fits(tab string) bool {
@@ -79,11 +81,21 @@ func (p *recordPage) addTimeline() error {
 		} else {
 			m = p.beginning(r, isFromStart)
 		}
-		if m.fits(chosen) {
-			t.Past = append(t.Past, m)
+		if m.Message != "" && m.fits(chosen) {
+			t.addPast(m)
 		}
 	}
 	return nil
+}
+
+// addPast adds the next older moment. A deadline can move every day while a name waits for the
+// books, so the latest of several extensions stands for all.
+func (t *timeline) addPast(m moment) {
+	if last := len(t.Past) - 1; last >= 0 && t.Past[last].Extensions > 0 && m.Extensions > 0 {
+		t.Past[last].Extensions++
+		return
+	}
+	t.Past = append(t.Past, m)
 }
 
 // seesMoney reports whether the timeline shows charges. It does so for a domain, if the viewer may
@@ -99,6 +111,11 @@ func (p *recordPage) momentOf(v *store.Version, message string) moment {
 	if v.Approver != "" && p.v.isStaff() {
 		m.Who += ", approved by " + v.Approver
 	}
+	if v.Plan != 0 && p.v.isStaff() {
+		if _, isVisible := p.view().Plan(v.Plan); isVisible {
+			m.Plan = p.v.allowedLink(fmt.Sprint("Part of plan ", v.Plan), planURL(v.Plan))
+		}
+	}
 	return m
 }
 
@@ -113,14 +130,14 @@ func (p *recordPage) beginning(r *record, isFirst bool) moment {
 		m.Message = "Registered."
 	}
 	if describeCause(&r.Cause).Has(core.IsImport) {
-		m.Message = "Imported."
+		m.Message = "Imported. Its history begins here."
 	}
 	p.addMoney(&m, r.Version)
 	return m
 }
 
 // changeBetween returns the moment for the change from version old to version r. It adds the change
-// to since.
+// to since. The moment has no message if nothing changed that the timeline shows.
 func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 	m := p.momentOf(r.Version, "")
 	labels := attributeLabels
@@ -143,9 +160,13 @@ func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 			m.Removed, m.Added = append(m.Removed, orders.Missing(after, before)...), append(m.Added, orders.Missing(before, after)...)
 		case c.Name == "expires_at":
 			m.Removed, m.Added = append(m.Removed, "until "+p.v.zone.day(old.Domain.ExpiresAt)), append(m.Added, "until "+p.v.zone.day(r.Domain.ExpiresAt))
+		case strings.HasPrefix(c.Name, "check_"):
+			after := checkLines(r.Contact(), p.look, c.Name)
+			m.Removed, m.Added = append(m.Removed, orders.Missing(after, checkLines(old.Contact(), p.look, c.Name))...), append(m.Added, after...)
+		case c.Name == "sponsor":
+			m.Removed, m.Added = append(m.Removed, sponsorName(p.tx, old.Sponsor)), append(m.Added, sponsorName(p.tx, r.Sponsor))
 		default:
-			m.Removed = append(m.Removed, c.Before...)
-			m.Added = append(m.Added, c.After...)
+			m.Removed, m.Added = append(m.Removed, factLines(c.Name, c.Before)...), append(m.Added, factLines(c.Name, c.After)...)
 		}
 	}
 	if old.Key != r.Key {
@@ -153,7 +174,13 @@ func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 		m.Removed = append(m.Removed, old.Key)
 		m.Added = append(m.Added, r.Key)
 	}
-	m.Message = changeText(old, r, changed) + "."
+	if m.Message = changeText(p.v.zone, old, r, changed); m.Message == "" {
+		if m.Message = extensionText(p.v.zone, old, r); m.Message == "" {
+			return moment{}
+		}
+		m.Extensions = 1
+	}
+	m.Message += "."
 	if a, b := old.Domain, r.Domain; a != nil &&
 		(!a.ExpiresAt.Equal(b.ExpiresAt) || a.Phase != b.Phase || a.Transfer.IsPending() != b.Transfer.IsPending() || a.Pending != nil) {
 		p.addMoney(&m, r.Version)
@@ -164,40 +191,19 @@ func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 	return m
 }
 
-const detailsChanged = "Details changed"
-
-// changeText describes a change. It gives the title of the command if that is the most informative,
-// and otherwise says what became different. It never mentions a case, since a case may be secret.
-func changeText(old, r *record, changed []string) string {
-	verb := core.CauseVerb(&r.Cause)
-	if d := fsm.Rules().Describe(verb); d.Kind == r.Kind && !d.Has(core.IsEdit) && len(changed) > 0 {
-		return d.Title
+// factLines returns the values of a fact as lines of a difference. A value that does not show what
+// it is gets the fact's label.
+func factLines(name string, values []string) (lines []string) {
+	for _, value := range values {
+		switch {
+		case name == "redirect" || name == "host_attributes" || name == "ttls": // these have parts such as name_servers=…
+			value = attributeLabels[name] + ": " + strings.NewReplacer("=", " ", "_", " ").Replace(value)
+		case name == "registrant" || name == "verify" || strings.HasPrefix(name, "contact_") || strings.HasPrefix(name, "org_"):
+			value = attributeLabels[name] + ": " + value
+		}
+		lines = append(lines, value)
 	}
-	switch a, b := old.Domain, r.Domain; {
-	case old.Sponsor != r.Sponsor:
-		return "Went to another registrar"
-	case a == nil:
-	case a.Phase != b.Phase && b.Phase == registry.PhasePendingDelete:
-		return "The time for a restore ended"
-	case a.Phase == registry.PhaseNone && b.Phase == registry.PhaseRedemption:
-		return "Expired and was deleted"
-	case a.Phase != b.Phase:
-		return map[bool]string{true: "Restore requested", false: "The restore lapsed"}[b.Phase == registry.PhasePendingRestore]
-	case a.Pending == nil && b.Pending != nil:
-		return "Submitted for manual review"
-	case a.Pending != nil && b.Pending == nil:
-		return "Manual review ended"
-	case b.ExpiresAt.After(a.ExpiresAt):
-		return map[bool]string{true: "Renewed by the registry", false: "Renewed automatically"}[fsm.Rules().Describe(verb).Kind == registry.KindCase]
-	case a.ExpiryGraceEndsAt.IsZero() && !b.ExpiryGraceEndsAt.IsZero():
-		return "Expired"
-	case !bytes.Equal(a.AuthInfo.Hash, b.AuthInfo.Hash):
-		changed = append(changed, "Transfer code")
-	}
-	if len(changed) == 0 {
-		return detailsChanged
-	}
-	return strings.Join(changed, ", ") + " changed"
+	return lines
 }
 
 // addMoney adds the charges and refunds of the change, for the accounts that the viewer may see.
@@ -205,17 +211,22 @@ func (p *recordPage) addMoney(m *moment, v *store.Version) {
 	if !p.seesMoney() {
 		return
 	}
-	for _, posting := range p.tx.PostingsOf(v.Index) {
-		if posting.Object != v.Key || posting.Amount.IsZero() {
-			continue
-		}
+	postings := slices.DeleteFunc(p.tx.PostingsOf(v.Index), func(posting store.LedgerRow) bool { return posting.Object != v.Key || posting.Amount.IsZero() })
+	for _, posting := range postings {
 		id, pays := posting.From.Registrar()
-		text := " %s paid %s %s."
 		if !pays {
 			id, _ = posting.To.Registrar()
-			text = " %s got back %s %s."
-		} else if posting.Kind == store.LedgerReserve {
+		}
+		text := " %s got back %s %s."
+		switch {
+		case posting.Kind == store.LedgerRelease && slices.ContainsFunc(postings, func(charge store.LedgerRow) bool { return charge.From == posting.To }):
+			continue // what was reserved is paid now
+		case posting.Kind == store.LedgerRelease:
+			text = " %s is not charged the %s %s that were reserved."
+		case posting.Kind == store.LedgerReserve:
 			text = " %s reserved %s %s."
+		case pays:
+			text = " %s paid %s %s."
 		}
 		if p.v.seesRegistrar(id) && !p.listed[posting.Number] {
 			m.Message += fmt.Sprintf(text, sponsorName(p.tx, id), formatAmount(posting.Amount, posting.Currency), posting.Currency)

@@ -125,7 +125,7 @@ func formerFields(old, d *registry.Domain) url.Values {
 func (p *recordPage) undoingForDomain(old, d *registry.Domain, verb, staffCan string) link {
 	switch now := p.r.Domain; {
 	case old.Phase == registry.PhaseNone && d.Phase != registry.PhaseNone && now.Phase != registry.PhaseNone && p.v.isStaff() &&
-		(verb == "domain_server_delete" || now.Phase != registry.PhaseRedemption):
+		(verb == "domain_server_delete" || verb == "undo" || now.Phase != registry.PhaseRedemption):
 		return p.action("Restore it", p.Address+"/restore", staffCan)
 	case verb == "domain_server_restore" && now.Phase == registry.PhaseNone:
 		return p.action("Undo it", p.Address+"/delete?preview=1", staffCan)
@@ -139,8 +139,12 @@ func (p *recordPage) undoingForDomain(old, d *registry.Domain, verb, staffCan st
 		return link{Text: "A new case would undo it."}
 	case fsm.Rules().Describe(verb).Kind == registry.KindCase:
 		return link{Text: "It ends with its case."}
-	case verb == "domain_lock" && now.IsLocked():
-		return p.action("Undo it", p.Address+"/unlock?preview=1", staffCan)
+	case verb == "domain_lock" && !now.IsLocked():
+		return link{Text: undoneSince}
+	case verb == "domain_lock" && old.IsLocked(): // it ended a time for which the lock was lifted
+		return p.action("Lift it again", p.Address+"/unlock", staffCan)
+	case verb == "domain_lock":
+		return p.action("Undo it", p.Address+"/unlock?for=0&preview=1", staffCan)
 	case verb == "domain_unlock" && (!now.IsLocked() || !now.UnlockedUntil.IsZero()):
 		return p.action("Undo it", p.Address+"/lock", staffCan)
 	case verb == "domain_server_set" || verb == "domain_update":

@@ -16,14 +16,13 @@ func undoForm(req *request) (*change, error) {
 	return &change{
 		Head: head{
 			Title: "Undo changes", Crumbs: planCrumbs(),
-			Subtitle: "First disable the registrar, remove the person or revoke the token. Agree on when the theft began, look at the changes here, and undo them. " +
-				"Have the registrar tell its registrants: the plan's page lists the names. " +
-				"Last, replace the password and the certificate, check API tokens and webhooks, and make the registrar active again.",
+			Subtitle: "This takes back what a registrar, a person or an API token has changed in a span of time. To undo a change of many names, open its plan. " +
+				"If a login was stolen, disable it first. Afterwards replace its password and certificate, and have the registrar tell its registrants.",
 			Actions: []link{{Text: "Registrars", URL: "/registrars"}, {Text: "People", URL: "/people"}, {Text: "API tokens", URL: "/api-tokens"}},
 		},
 		Back: plansPath,
 		Fields: []field{
-			{Name: "actor", Label: "Whose changes", Hint: "The id of a registrar, a person, the id of an API token, or plan:NUMBER.", Required: true},
+			{Name: "actor", Label: "Whose changes", Hint: "The id of a registrar or of an API token, or the name of a person.", Required: true},
 			{Name: "since", Label: "From", Hint: "A time in " + req.zone.name() + " such as 2027-03-16 09:00, a date, or a span such as 3h or 2d. A theft often begins before its surge."},
 			{Name: "until", Label: "Until", Hint: "Empty: until now. Once the registrar works again, give the time at which it was disabled."},
 			// keeps a span such as "3h" from shifting between the preview and the confirmation
@@ -44,7 +43,7 @@ func (req *request) planUndo() (*plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, err := req.previewPlan(planWords{"Undo the changes of", "Changed", "object"}, action, nil)
+	p, err := req.previewPlan(undoWords, action, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -57,6 +56,30 @@ func (req *request) planUndo() (*plan, error) {
 	}
 	p.Lines = []string{req.reasoned(arguments...)}
 	return p, nil
+}
+
+var undoWords = planWords{verb: "Undo the changes of"}
+
+func undoPlan(req *request) (*change, error) {
+	done, err := req.planOfPath()
+	if err != nil {
+		return nil, err
+	}
+	number := fmt.Sprint(done.GetNumber())
+	return &change{
+		Head: head{
+			Title: "Undo plan " + number, Crumbs: append(planCrumbs(), link{Text: "Plan " + number, URL: planURL(done.GetNumber())}),
+			Subtitle: req.actionOfPlan(done) + ", by " + done.GetAuthor() + ". What others have changed since then stays.",
+		},
+		Back: planURL(done.GetNumber()),
+		Plan: func() (*plan, error) {
+			p, err := req.previewPlan(undoWords, &fsmpb.PlanAction{Body: &fsmpb.PlanAction_Undo{Undo: &fsmpb.Undo{Actor: "plan:" + number}}}, nil)
+			if err == nil {
+				p.Lines = []string{req.reasoned("undo", "--actor", "plan:"+number)}
+			}
+			return p, err
+		},
+	}, nil
 }
 
 func listSurges(req *request) (*list, error) {

@@ -198,7 +198,7 @@ func (p *recordPage) addChecks() {
 			links = append(links, link{Text: "Withdraw the request", URL: p.Address + "/withdraw-verification"})
 			section.Aside = link{Text: "Deadlines of its names", URL: withQuery("/verification", "contact", p.r.Key)}
 		}
-		section.Links = p.v.allowed(links)
+		section.Links = p.v.allowedOrExplained(links)
 	}
 	p.Sections = append(p.Sections, section)
 }

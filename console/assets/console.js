@@ -5,6 +5,7 @@
 //   data-copy="ID"      a hidden button that copies the text of that element
 //   data-print          a hidden button that prints; a link to #print presses it
 //   data-passkey="JSON" a button that has a passkey made or shown before its form is sent
+//   data-tick-all="NAME" a hidden box that ticks or unticks all boxes of that name in its form
 //   #ending             the warning that the login ends in data-seconds
 
 const refreshMs = 5000;
@@ -149,6 +150,14 @@ document.addEventListener("click", async (event) => {
     await navigator.clipboard.writeText(document.getElementById(copy)?.textContent?.trim() ?? "");
     button.textContent = "Copied";
   }
+});
+
+document.addEventListener("change", (event) => {
+  const box = /** @type {HTMLInputElement} */ (event.target);
+  if (!box.dataset.tickAll || !box.form) return;
+  const boxes = /** @type {HTMLInputElement[]} */ (all(`input[type=checkbox][name="${box.dataset.tickAll}"]`, box.form));
+  for (const other of boxes) other.checked = box.checked;
+  boxes[0]?.dispatchEvent(new Event("change", { bubbles: true }));
 });
 
 document.addEventListener("keydown", (event) => {
