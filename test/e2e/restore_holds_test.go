@@ -36,7 +36,6 @@ func testRestoreHolds(t *testing.T, way string) {
 	c.MustCLI("clock", "set", "2027-03-27T00:00:00Z")
 	c.MustCLI("billing", "settings", "-f", clitest.TempFile(t, "billing.toml", "no_invoices = true\nclose_on_day = 1\n"))
 	c.MustCLI("billing", "close", "--month", "2027-01")
-	c.MustCLI("billing", "close", "--month", "2027-02")
 	c.MustCLI("epp", "update", "domain", "shop.example", "--auth", code)
 	c.MustCLI("epp", "-r", "registrar-b", "transfer", "request", "domain", "shop.example", "--auth", code)
 	c.MustCLI("clock", "set", "2027-03-31T12:00:00Z")
