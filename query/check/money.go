@@ -92,6 +92,9 @@ func (c *checker) ledger() {
 		if row.Amount.IsNegative() || row.Undoes >= row.Number {
 			c.problem(WrongLedger, fmt.Sprint("ledger row ", row.Number), "its amount is negative, or it undoes a later row")
 		}
+		if row.IsGift && (row.Request != "" || row.Undoes != 0) {
+			c.problem(WrongLedger, fmt.Sprint("ledger row ", row.Number), "it is marked as a gift, but is a sale to a customer or undoes a row")
+		}
 		c.bookedOnce(row)
 		from := balanceKey{row.From, row.Currency}
 		to := balanceKey{row.To, row.Currency}

@@ -34,6 +34,9 @@ func (c *checker) paymentRequests() {
 			}
 		}
 		for _, item := range p.Items {
+			if item.Withdrawal == registry.ItemCancelled && item.State != registry.ItemVoid {
+				c.problem(WrongStatus, object, "the order for %s was cancelled, but is not void", item.Name)
+			}
 			isSame := func(line registry.PaymentItem) bool {
 				return line.Name == item.Name && line.GrossMinor == item.GrossMinor
 			}
