@@ -3,7 +3,6 @@ package epp
 import (
 	"context"
 	"crypto/rand"
-	"crypto/sha256"
 	"crypto/subtle"
 	"encoding/base32"
 	"errors"
@@ -11,6 +10,7 @@ import (
 	"time"
 
 	"cadastre/epp/eppxml"
+	"cadastre/epp/orders"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -43,11 +43,6 @@ func newROID(letter string) (string, error) {
 	return letter + base32.StdEncoding.EncodeToString(entropy), nil
 }
 
-func hashAuthInfo(salt []byte, password string) []byte {
-	sum := sha256.Sum256(append(append(make([]byte, 0, len(salt)+len(password)), salt...), password...))
-	return sum[:]
-}
-
 // newAuthInfo hashes authorisation information that is to be stored for the domain or, with "", for a contact. An empty
 // password and <null/> unset it: nobody can present it then.
 func (c *call) newAuthInfo(domain string, given *eppxml.AuthInfo) (*fsmpb.AuthInfo, error) {
@@ -70,7 +65,7 @@ func (c *call) newAuthInfo(domain string, given *eppxml.AuthInfo) (*fsmpb.AuthIn
 	if weak { // whether the TLD takes it all the same is decided where the command is applied
 		c.weakAuthInfo = fmt.Sprintf("the authorisation information can be guessed; use at least %d random characters, or none until it is needed (RFC 9154 section 4.1)", needed)
 	}
-	return &fsmpb.AuthInfo{Salt: salt, Hash: hashAuthInfo(salt, given.Password), Weak: weak, Expires: true}, nil
+	return &fsmpb.AuthInfo{Salt: salt, Hash: orders.HashCode(salt, given.Password), Weak: weak, Expires: true}, nil
 }
 
 // authInfoCharacters is how long authorisation information has to be: the session decides, and the TLD may ask for more.
@@ -116,7 +111,7 @@ func matchesAuthInfo(stored registry.AuthInfo, password string, now time.Time) b
 	if !stored.IsSet(now) || password == "" {
 		return false
 	}
-	return subtle.ConstantTimeCompare(hashAuthInfo(stored.Salt, password), stored.Hash) == 1
+	return subtle.ConstantTimeCompare(orders.HashCode(stored.Salt, password), stored.Hash) == 1
 }
 
 // authTarget is an object whose authorisation information is presented.

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"cadastre/epp/eppxml"
+	"cadastre/epp/orders"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -33,7 +34,7 @@ func (c *call) proveAuthInfo(tx *store.ReadTx, target *authTarget, given *eppxml
 		return &fsmpb.AuthProof{}, nil // it proves nothing, so the rules are asked only as far as the code
 	}
 	salt := target.stored.Salt
-	return &fsmpb.AuthProof{Roid: given.ROID, Salt: salt, Hash: hashAuthInfo(salt, given.Password)}, nil
+	return &fsmpb.AuthProof{Roid: given.ROID, Salt: salt, Hash: orders.HashCode(salt, given.Password)}, nil
 }
 
 // isPartyTo reports whether the registrar gains or loses by the transfer. The code in its query is

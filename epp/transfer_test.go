@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/epp/eppxml"
+	"cadastre/epp/orders"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -123,7 +124,7 @@ func TestNothingHoldsTheTransfersPassword(t *testing.T) {
 		t.Errorf("the log holds a password, or not the command:\n%s", text)
 	}
 	salt := []byte("0123456789abcdef")
-	stored := registry.AuthInfo{Salt: salt, Hash: hashAuthInfo(salt, "domain-hushhush")}
+	stored := registry.AuthInfo{Salt: salt, Hash: orders.HashCode(salt, "domain-hushhush")}
 	var proof *fsmpb.AuthProof
 	err := h.registry.store.View(func(tx *store.ReadTx) (err error) {
 		proof, err = (&call{registrar: registrarB}).proveAuthInfo(tx, &authTarget{object: "D1-TEST", sponsor: registrarA, stored: stored}, &eppxml.AuthInfo{Password: "domain-hushhush"})

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"cadastre/epp/orders"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -106,7 +107,7 @@ func TestObjectIdentifiers(t *testing.T) {
 
 func TestAuthInfoHash(t *testing.T) {
 	salt := bytes.Repeat([]byte{7}, saltOctets)
-	stored := registry.AuthInfo{Salt: salt, Hash: hashAuthInfo(salt, "right")}
+	stored := registry.AuthInfo{Salt: salt, Hash: orders.HashCode(salt, "right")}
 	for password, want := range map[string]bool{"right": true, "wrong": false, "": false, "righ": false} {
 		if got := matchesAuthInfo(stored, password, startOfTime()); got != want {
 			t.Errorf("%q: %t", password, got)

@@ -79,9 +79,9 @@ func (n *node) openPortal() error {
 	}
 	n.portal, err = portal.New(portal.Config{
 		Look: *c.look(), State: n.store, Cluster: consoleCluster{n}, Logger: n.logger.With("service", "portal"), Panics: n.panics,
-		RDAPURL: n.cfg.RDAP.BaseURL, Meter: n.meter,
+		NodeID: n.cfg.NodeID, RDAPURL: n.cfg.RDAP.BaseURL, Meter: n.meter,
 		Exchange: func(ctx context.Context, order *portal.Order) ([]byte, error) {
-			person := &epp.Person{Registrar: order.Registrar, Contact: order.Contact}
+			person := &epp.Person{Registrar: order.Registrar, Contact: order.Contact, Request: order.Request}
 			response := n.desk.Exchange(ctx, person, order.Frame)
 			return response, person.Refusal
 		},

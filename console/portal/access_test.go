@@ -74,8 +74,10 @@ func (w *world) sweepRoute(c *client, rt *route, path string, mayOpen bool, miss
 	before := w.writes.Load()
 	for method, exists := range map[string]bool{http.MethodGet: rt.Show != nil, http.MethodPost: rt.Submit != nil} {
 		entries := everyEntry(strings.Split(path+"/", "/")[2])
-		if exists && rt.Access != public {
-			w.client().do(method, path, entries...).leadsTo("/login")
+		if exists && rt.Access != public && method == http.MethodGet {
+			w.client().get(path).leadsTo("/login")
+		} else if exists && rt.Access != public {
+			w.client().post(path, entries...).is(http.StatusForbidden, "Your session has ended")
 		}
 		switch {
 		case !exists:

@@ -1,7 +1,6 @@
 package portal
 
 import (
-	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
@@ -9,7 +8,6 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
-	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/registry/money"
@@ -20,8 +18,8 @@ import (
 func applicationRoutes() []route {
 	return []route{
 		{Path: "/{$}", Access: public, Menu: "search.title", Show: showSearch},
-		{Path: "/apply", Access: public, Limit: limitApplications, Show: showApplication, Submit: apply},
-		{Path: "/confirm", Access: public, Limit: limitLinks, Show: showConfirmation, Submit: confirmApplication},
+		{Path: "/apply", Access: public, Limit: limitApplications, Show: showApplication, Submit: apply, Answer: answerApplied, Result: showApplied},
+		{Path: "/confirm", Access: public, Limit: limitLinks, Show: showConfirmation, Submit: confirmApplication, Answer: answerConfirmed, Result: showConfirmed},
 	}
 }
 
@@ -200,23 +198,32 @@ func showApplication(v *visit) (*page, error) {
 	return p, nil
 }
 
-func apply(v *visit) (*page, error) {
+func apply(v *visit) error {
 	name, o, err := v.appliedName()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if err := v.checkEntries([]field{v.termField(o)}); err != nil {
-		return nil, err
+		return err
 	}
 	years, _ := strconv.Atoi(v.value("years")) // checkEntries has made sure that it is one of the options
 	request := &fsmpb.PortalRequest{Name: string(name), Years: uint32(years)}
 	if request.Holder, err = v.parseHolder(o.tld); err != nil {
-		return nil, err
+		return err
 	}
 	if request.Address, err = v.parseAddress("email"); err != nil {
-		return nil, err
+		return err
 	}
-	return v.message("apply.sent", "apply.sent_text", "email", request.GetAddress()), v.request(registry.RequestApplication, request)
+	return v.request(registry.RequestApplication, request)
+}
+
+func answerApplied(v *visit, _ *fsmpb.Result) (*page, error) {
+	address, err := v.parseAddress("email")
+	return v.result("email", address), err
+}
+
+func showApplied(v *visit) (*page, error) {
+	return v.message("apply.sent", "apply.sent_text", "email", v.receipt.Get("email")), nil
 }
 
 // linkedRequest returns the request that a mailed link refers to, and the TLD of its name. It fails
@@ -232,7 +239,7 @@ func (v *visit) linkedRequest(kind registry.RequestKind) (r *registry.PortalRequ
 	return r, tld, err
 }
 
-func (v *visit) spendRequestLink(holder *fsmpb.PortalHolder) (*fsmpb.Result, error) {
+func (v *visit) spendRequestLink(holder *fsmpb.PortalHolder) error {
 	return v.propose(&fsmpb.Command{
 		Body: &fsmpb.Command_PortalConfirm{PortalConfirm: &fsmpb.PortalConfirm{Id: v.value("id"), Secret: v.value("code"), Holder: holder}},
 	})
@@ -252,24 +259,9 @@ func showConfirmation(v *visit) (*page, error) {
 	}}}, nil
 }
 
-func confirmApplication(v *visit) (*page, error) {
-	r, tld, err := v.linkedRequest(registry.RequestApplication)
-	if err != nil {
-		return nil, err
+func confirmApplication(v *visit) error {
+	if _, _, err := v.linkedRequest(registry.RequestApplication); err != nil {
+		return err
 	}
-	result, err := v.spendRequestLink(nil)
-	p := &page{Title: v.text("apply.confirmed"), Sections: []section{{
-		Text:  v.texts("apply.confirmed_text"),
-		Facts: facts(append(v.applicationFacts(r), v.fact("apply.reference", r.ID), v.fact("apply.payment", tld.Policy.PortalPayment))...),
-	}}}
-	if err != nil || r.Payment == "" {
-		return p, err
-	}
-	return p, cmp.Or(v.server.cfg.Cluster.CatchUp(v.ctx), v.view(func(tx *store.ReadTx) error {
-		if payment, found := tx.PaymentRequest(cmp.Or(result.GetPaymentRequest(), r.Payment)); found {
-			p.Sections[0] = v.billSection(payment, invoice.BillOf(tx, payment))
-			p.Sections[0].Text = append(v.texts("apply.confirmed_text"), p.Sections[0].Text...)
-		}
-		return nil
-	}))
+	return v.spendRequestLink(nil)
 }

@@ -42,7 +42,7 @@ func TestNoRegistrarEndsALoginOrLiftsItsLimit(t *testing.T) {
 	w.crowd(address, 3)
 	link, _, _ := w.loginLink(address), w.loginLink(address), w.loginLink(address)
 	w.Must(`reg-a contact_delete {"id": "a-0000"}`, `reg-a contact_update {"id": "a-0001", "email": "other@mail.test"}`)
-	must(t, w.server.sendLink(t.Context(), linkRequest{address, "en"}))
+	must(t, w.server.sendLink(t.Context(), linkRequest{address: address, language: "en"}))
 	w.View(func(tx *store.ReadTx) {
 		if notices, _, err := listing.Notices(tx, "contact:bert", "", 0); len(notices) != 3 || err != nil {
 			t.Errorf("staff see %d login mails, want three: %v", len(notices), err)

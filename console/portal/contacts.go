@@ -14,7 +14,7 @@ import (
 )
 
 func contactRoutes() []route {
-	return []route{{Path: "/names/{name}/contacts", Access: changesContacts, Show: showContacts, Submit: changeContacts}}
+	return []route{{Path: "/names/{name}/contacts", Access: changesContacts, Show: showContacts, Submit: changeContacts, Answer: answerSaved}}
 }
 
 func (v *visit) roleText(role registry.ContactRole) string {
@@ -56,48 +56,33 @@ func showContacts(v *visit) (*page, error) {
 		section{Title: v.text("contacts.add"), Form: &form{Button: v.text("contacts.add"), Fields: v.newContactFields()}}), err
 }
 
-func changeContacts(v *visit) (*page, error) {
-	want := orders.PartsOf(v.domain)[orders.Contacts]
+func changeContacts(v *visit) error {
+	have := orders.PartsOf(v.domain)[orders.Contacts]
 	if removed := v.value("remove"); removed != "" {
-		want = orders.Missing([]string{removed}, want)
-	} else {
-		id, err := v.createContact()
-		if err != nil {
-			return nil, err
-		}
-		want = append(want, v.value("role")+":"+id)
+		return v.update(orders.Contacts, orders.Missing([]string{removed}, have))
 	}
-	if err := v.update(orders.Contacts, want); err != nil {
-		return nil, err
+	create, err := v.newContact()
+	if err != nil {
+		return err
 	}
-	// the visitor removed their own contact, and may have lost access to the domain
-	if strings.HasSuffix(v.value("remove"), ":"+string(v.rights.Contact)) && !v.isPending {
-		return seeOther("/names?done=saved"), nil
-	}
-	return v.saved(), nil
+	return v.update(orders.Contacts, append(have, v.value("role")+":"+create.ID), step{Body: create})
 }
 
-func (v *visit) createContact() (id string, err error) {
+func (v *visit) newContact() (*eppxml.ContactCreate, error) {
 	postal, voice, err := v.parsePerson(v.newContactFields())
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	create := &eppxml.ContactCreate{ID: "w" + strings.ToLower(newReference()), PostalInfos: []eppxml.PostalInfo{postal}, AuthInfo: &eppxml.AuthInfo{}}
+	create := &eppxml.ContactCreate{ID: "w" + strings.ToLower(v.reference("contact")), PostalInfos: []eppxml.PostalInfo{postal}, AuthInfo: &eppxml.AuthInfo{}}
 	if create.Email, err = v.parseAddress("email"); err != nil {
-		return "", err
+		return nil, err
 	}
 	// EPP does not allow a non-ASCII address as a contact's primary address
 	if !unicode15.IsASCII(create.Email) {
-		return "", v.invalid("email", "contacts.email_ascii")
+		return nil, v.invalid("email", "contacts.email_ascii")
 	}
 	if voice != "" {
 		create.Voice = &eppxml.Phone{Number: voice}
 	}
-	if err := policy.CheckContactCount(v.tld, len(v.domain.Contacts)+1); err != nil {
-		return "", err
-	}
-	if err := v.requireUnlocked(); err != nil {
-		return "", err
-	}
-	return create.ID, v.order(create)
+	return create, policy.CheckContactCount(v.tld, len(v.domain.Contacts)+1)
 }

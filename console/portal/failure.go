@@ -3,7 +3,10 @@ package portal
 import (
 	"context"
 	"errors"
+	"maps"
 	"net/http"
+	"slices"
+	"strings"
 
 	"cadastre/registry"
 )
@@ -15,6 +18,8 @@ type failure struct {
 	Field, Text string
 	// Rule says what a rule of the registry demands.
 	Rule string
+	// isRateLimit is set if the request was not looked at, because its network has sent too many.
+	isRateLimit bool
 }
 
 func (f *failure) Error() string { return f.Text }
@@ -26,6 +31,12 @@ func (v *visit) fail(status int, key string) error {
 func (v *visit) notFound() error { return v.fail(http.StatusNotFound, "error.not_found") }
 
 func (v *visit) deadLink() error { return v.fail(http.StatusNotFound, "error.link") }
+
+func (v *visit) later() error { return v.fail(http.StatusServiceUnavailable, "error.later") }
+
+func isOutcomeUnknown(err error) bool {
+	return errors.Is(err, registry.CodeOutcomeUnknown) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
+}
 
 // invalid returns the error for a form field with an invalid value. key and pairs select its text,
 // as for visit.text.
@@ -53,7 +64,7 @@ func (v *visit) failureOf(err error) *failure {
 	case is(registry.CodeUnavailable, registry.CodeOverloaded, registry.CodeFeatureLevel):
 		status = http.StatusServiceUnavailable
 		key = "error.later"
-	case is(registry.CodeOutcomeUnknown) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled):
+	case isOutcomeUnknown(err):
 		status = http.StatusServiceUnavailable
 		key = "error.unknown"
 	case is(registry.CodeStatusProhibits, registry.CodePendingTransfer, registry.CodeAuthorization, registry.CodeBilling):
@@ -72,29 +83,52 @@ func (v *visit) failureOf(err error) *failure {
 	case refusal.Field == "name" && is(registry.CodeObjectExists):
 		key = "error.taken"
 	default:
-		rule = v.ruleText(refusal)
+		rule = v.refusedValue(refusal) + v.ruleText(refusal)
 	}
 	return &failure{Status: status, Text: v.text(key), Rule: rule}
 }
 
 func (v *visit) errorPage(err error) *page {
-	if errors.Is(err, errLogIn) {
+	isPost := v.r.Method == http.MethodPost
+	switch {
+	case errors.Is(err, errLogIn) && isPost:
+		return &page{Title: v.text("login.ended"), Status: http.StatusForbidden, Sections: []section{
+			{Text: v.texts("login.ended_form"), Links: []link{{Text: v.text("login.new_tab"), URL: "/login", IsMain: true, OpensTab: true}}},
+			{Form: v.sameForm()},
+		}}
+	case errors.Is(err, errLogIn):
 		return seeOther("/login")
 	}
 	f := v.failureOf(err)
 	p := &page{Title: v.text("error.title"), Status: f.Status, Failure: f}
-	if v.isOn && v.rdapRoot == "" {
+	if isPost && f.isTemporary() {
+		p.Sections = []section{{Text: v.texts("error.kept"), Form: v.sameForm()}}
+	} else if v.isOn && v.rdapRoot == "" {
 		p.Sections = []section{{Links: []link{{Text: v.text("site.home"), URL: "/"}}}}
 	}
 	return p
+}
+
+// sameForm returns a button that sends the posted form again. It keeps the entries of a form whose own
+// page cannot be shown now.
+func (v *visit) sameForm() *form {
+	same := &form{Action: v.r.URL.RequestURI(), Button: v.text("site.send_again")}
+	for _, name := range slices.Sorted(maps.Keys(v.r.PostForm)) {
+		for _, value := range v.r.PostForm[name] {
+			if name != onceField {
+				same.Fields = append(same.Fields, hidden(name, value))
+			}
+		}
+	}
+	return same
 }
 
 // showFailure puts an error above the page, and the visitor's entries back into its forms.
 func (p *page) showFailure(v *visit, f *failure) {
 	p.Status = f.Status
 	p.Failure = f
-	if v.isPartlyDone {
-		f.Text += " " + v.text("error.partly")
+	if len(v.savedParts) > 0 {
+		p.Sections = slices.Insert(p.Sections, 0, section{Warning: v.text("error.partly") + " " + strings.Join(v.savedParts, " ")})
 	}
 	for _, s := range p.Sections {
 		for i := 0; s.Form != nil && i < len(s.Form.Fields); i++ {

@@ -118,7 +118,7 @@ func (w *world) start() {
 	w.server, err = New(Config{
 		Look: Look{Name: "Example Registry"}, State: w.Store, Cluster: w, Now: w.now, Logger: logger, Panics: panics.New(logger),
 		Exchange: func(ctx context.Context, order *Order) ([]byte, error) {
-			person := &epp.Person{Registrar: order.Registrar, Contact: order.Contact}
+			person := &epp.Person{Registrar: order.Registrar, Contact: order.Contact, Request: order.Request}
 			response := desk.Exchange(ctx, person, order.Frame)
 			return response, person.Refusal
 		},
@@ -222,7 +222,7 @@ type client struct {
 
 func (w *world) client() *client {
 	n := w.clients.Add(1)
-	return &client{w: w, address: fmt.Sprintf("10.%d.%d.1:4000", n/256, n%256), cookies: map[string]string{}, header: http.Header{}}
+	return &client{w: w, address: fmt.Sprintf("10.%d.%d.1:4000", n/256, n%256), cookies: map[string]string{browserCookie: newToken()}, header: http.Header{}}
 }
 
 func (w *world) loginLink(address string) string {
@@ -247,9 +247,15 @@ type answer struct {
 
 func (c *client) get(path string) *answer { return c.do(http.MethodGet, path) }
 
-// post sends pairs of name and value. Of two with one name, the last counts.
+// post sends pairs of name and value as a new form of a page, and follows a redirect to the form's
+// result page. Of two pairs with one name, the last counts.
 func (c *client) post(path string, pairs ...string) *answer {
-	return c.do(http.MethodPost, path, pairs...)
+	c.w.t.Helper()
+	a := c.do(http.MethodPost, path, append([]string{onceField, newToken()}, pairs...)...)
+	if location := a.Header().Get("Location"); strings.Contains(location, "?"+receiptParameter+"=") {
+		return c.get(location)
+	}
+	return a
 }
 
 func (c *client) do(method, path string, pairs ...string) *answer {
@@ -300,7 +306,7 @@ func (a *answer) lacks(texts ...string) *answer {
 
 func (a *answer) leadsTo(location string) {
 	a.t.Helper()
-	if got := a.Header().Get("Location"); a.Code != http.StatusSeeOther || got != location {
+	if got, _, _ := strings.Cut(a.Header().Get("Location"), "&"+receiptParameter+"="); a.Code != http.StatusSeeOther || got != location {
 		a.t.Errorf("%s: want a redirect to %s, got %d %s: %s", a.request, location, a.Code, got, a.text())
 	}
 }

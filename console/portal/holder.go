@@ -17,11 +17,11 @@ import (
 
 func holderRoutes() []route {
 	return []route{
-		{Path: "/names/{name}/code", Access: holder, Show: showCode, Submit: makeCode},
-		{Path: "/names/{name}/transfer", Access: holder, Show: showTransfer, Submit: rejectTransfer},
-		{Path: "/names/{name}/handover", Access: holder, Show: showHandover, Submit: handOver},
-		{Path: "/names/{name}/delete", Access: holder, Show: showDeletion, Submit: deleteName},
-		{Path: "/accept", Access: public, Limit: limitLinks, Show: showOffer, Submit: acceptName},
+		{Path: "/names/{name}/code", Access: holder, Show: showCode, Submit: makeCode, Answer: answerCode, Result: showMadeCode},
+		{Path: "/names/{name}/transfer", Access: holder, Show: showTransfer, Submit: rejectTransfer, Answer: leadsTo("/names/{name}?done=rejected")},
+		{Path: "/names/{name}/handover", Access: holder, Show: showHandover, Submit: handOver, Answer: answerHandover},
+		{Path: "/names/{name}/delete", Access: holder, Show: showDeletion, Submit: deleteName, Answer: leadsTo("/names?done=deleted")},
+		{Path: "/accept", Access: public, Limit: limitLinks, Show: showOffer, Submit: acceptName, Answer: answerAccepted, Result: showAccepted},
 	}
 }
 
@@ -46,21 +46,6 @@ func showCode(v *visit) (*page, error) {
 	})
 }
 
-// makeCode shows the code in its answer, since the registry keeps only its hash.
-func makeCode(v *visit) (*page, error) {
-	if v.value("end") != "" {
-		end := &eppxml.DomainUpdate{Name: string(v.domain.Name), Chg: &eppxml.DomainChg{AuthInfo: &eppxml.AuthInfo{}}}
-		return seeOther(v.namePath() + "?done=code_ended"), v.order(end)
-	}
-	code, body := orders.NewTransferCode(registry.KindDomain, string(v.domain.Name), []*registry.TLD{v.tld})
-	err := v.order(body)
-	shown := section{Warning: v.transferWarning(), Text: v.texts("code.made"), Code: code}
-	if v.isPending {
-		shown.Warning = v.text("done.pending")
-	}
-	return v.namePage("code.title", shown), err
-}
-
 func showTransfer(v *visit) (*page, error) {
 	s := section{Text: v.texts("transfer.none")}
 	err := v.view(func(tx *store.ReadTx) error {
@@ -76,7 +61,7 @@ func showTransfer(v *visit) (*page, error) {
 }
 
 // rejectTransfer rejects the transfer of the name, or that of the variant which would take it along.
-func rejectTransfer(v *visit) (*page, error) {
+func rejectTransfer(v *visit) error {
 	name := v.domain.Name
 	err := v.view(func(tx *store.ReadTx) error {
 		if asked, isPending := core.PendingTransferOf(tx, v.domain); isPending {
@@ -85,13 +70,13 @@ func rejectTransfer(v *visit) (*page, error) {
 		return nil
 	})
 	if err != nil {
-		return nil, err
+		return err
 	}
 	err = v.order(orders.Transfer(registry.KindDomain, string(name), eppxml.TransferReject, 0, nil))
 	if errors.Is(err, registry.CodeNotPendingTransfer) {
-		return nil, v.invalid("", "transfer.none")
+		return v.invalid("", "transfer.none")
 	}
-	return seeOther(v.namePath() + "?done=rejected"), err
+	return err
 }
 
 func showHandover(v *visit) (*page, error) {
@@ -111,15 +96,22 @@ func showHandover(v *visit) (*page, error) {
 	return v.namePage("handover.title", s), err
 }
 
-func handOver(v *visit) (*page, error) {
+func handOver(v *visit) error {
 	if id := v.value("withdraw"); id != "" {
-		return seeOther(v.namePath() + "?done=withdrawn"), v.withdraw(id)
+		return v.withdraw(id)
 	}
 	address, err := v.parseAddress("email")
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return seeOther(v.namePath("handover")), v.request(registry.RequestHandover, &fsmpb.PortalRequest{Name: string(v.domain.Name), Address: address})
+	return v.request(registry.RequestHandover, &fsmpb.PortalRequest{Name: string(v.domain.Name), Address: address})
+}
+
+func answerHandover(v *visit, _ *fsmpb.Result) (*page, error) {
+	if v.value("withdraw") != "" {
+		return seeOther(v.namePath() + "?done=withdrawn"), nil
+	}
+	return seeOther(v.namePath("handover")), nil
 }
 
 func showOffer(v *visit) (*page, error) {
@@ -129,7 +121,7 @@ func showOffer(v *visit) (*page, error) {
 	}
 	p := &page{Title: v.text("accept.title", "name", idn.Display(string(offer.Name))), Sections: []section{{
 		Text: []string{v.text("accept.about", "email", offer.Address), v.text("apply.privacy")},
-		Form: v.linkForm("accept.send", append(v.holderFields(tld), v.termsFields(tld)...)...),
+		Form: v.linkForm("accept.send", slices.Concat(v.holderFields(tld), v.termsFields(tld), []field{hidden("name", string(offer.Name))})...),
 	}}}
 	return p, v.view(func(tx *store.ReadTx) error {
 		v.tellOfVariants(tx, &p.Sections[0], offer.Name)
@@ -137,20 +129,31 @@ func showOffer(v *visit) (*page, error) {
 	})
 }
 
-func acceptName(v *visit) (*page, error) {
+func acceptName(v *visit) error {
 	offer, tld, err := v.linkedRequest(registry.RequestHandover)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	holder, err := v.parseHolder(tld)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	result, err := v.spendRequestLink(holder)
-	if registry.Code(result.GetCode()) == registry.CodeOKPending {
-		return v.message("accept.waits", "done.pending"), err
+	v.r.Form.Set("name", string(offer.Name)) // the offer is gone when answerAccepted needs its name
+	return v.spendRequestLink(holder)
+}
+
+func answerAccepted(v *visit, result *fsmpb.Result) (*page, error) {
+	if isPending(result) {
+		return v.result(), nil
 	}
-	return v.message("accept.done", "accept.done_text", "name", idn.Display(string(offer.Name))), err
+	return v.result("name", v.value("name")), nil
+}
+
+func showAccepted(v *visit) (*page, error) {
+	if !v.receipt.Has("name") {
+		return v.message("accept.waits", "done.pending"), nil
+	}
+	return v.message("accept.done", "accept.done_text", "name", idn.Display(v.receipt.Get("name"))), nil
 }
 
 func showDeletion(v *visit) (*page, error) {
@@ -159,13 +162,13 @@ func showDeletion(v *visit) (*page, error) {
 	}}}), nil
 }
 
-func deleteName(v *visit) (*page, error) {
+func deleteName(v *visit) error {
 	if name, err := v.parseName("again"); err != nil || name != v.domain.Name {
-		return nil, v.invalid("again", "delete.differs")
+		return v.invalid("again", "delete.differs")
 	}
 	err := v.order(&eppxml.DomainDelete{Name: string(v.domain.Name)})
 	if errors.Is(err, registry.CodeAssociationForbids) {
-		return nil, v.invalid("", "delete.has_servers")
+		return v.invalid("", "delete.has_servers")
 	}
-	return seeOther("/names?done=deleted"), err
+	return err
 }

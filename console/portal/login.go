@@ -2,10 +2,8 @@ package portal
 
 import (
 	"context"
-	"crypto/rand"
 	"encoding/hex"
 	"errors"
-	"net/http"
 	"strings"
 	"sync"
 	"time"
@@ -33,10 +31,17 @@ const (
 
 func loginRoutes() []route {
 	return []route{
-		{Path: "/login", Access: public, Menu: "login.title", Limit: limitLogins, Show: showLogin, Submit: askForLink},
-		{Path: "/enter", Access: public, Limit: limitLinks, Show: showEntrance, Submit: enter},
-		{Path: "/logout", Access: loggedIn, Limit: limitPages, Submit: logOut},
-		{Path: "/confirm-email", Access: public, Limit: limitLinks, Show: showAddressLink, Submit: confirmByLink},
+		{
+			Path: "/login", Access: public, Menu: "login.title", Limit: limitLogins,
+			Show: showLogin, Submit: askForLink, Answer: leadsToResult, Result: showLinkSent,
+		},
+		{Path: "/enter", Access: public, Limit: limitLinks, Show: showEntrance, Submit: enter, Answer: answerEntered},
+		// A second tap comes without a session.
+		{Path: "/logout", Access: public, Limit: limitPages, Submit: logOut, Answer: answerLoggedOut},
+		{
+			Path: "/confirm-email", Access: public, Limit: limitLinks,
+			Show: showAddressLink, Submit: confirmByLink, Answer: leadsToResult, Result: showAddressConfirmed,
+		},
 	}
 }
 
@@ -92,20 +97,31 @@ func showLogin(v *visit) (*page, error) {
 	if v.session != nil {
 		return seeOther("/names"), nil
 	}
-	return &page{Title: v.text("login.title"), Sections: []section{{Text: v.texts("login.about"), Form: &form{Button: v.text("login.send"), Fields: []field{
+	s := section{Text: v.texts("login.about"), Form: &form{Button: v.text("login.send"), Fields: []field{
 		{Name: "email", Label: v.text("person.email"), Type: "email", Complete: "email", IsRequired: true},
-	}}}}}, nil
+	}}}
+	if _, hadSession := v.sessionCookie(); hadSession {
+		s.Warning = v.text("login.ended_page")
+	}
+	return &page{Title: v.text("login.title"), Sections: []section{s}}, nil
 }
 
-// linkRequest asks for a login link.
-type linkRequest struct{ address, language string }
+// linkRequest asks for a login link, either for a typed address or in place of a link that has the
+// id deadLink.
+type linkRequest struct {
+	address, deadLink, language string
+	request                     *fsmpb.RequestID
+}
 
 // askForLink queues the request for a login link. It responds before the address is looked up, so
-// that neither the response nor its timing reveals whether the address is known.
-func askForLink(v *visit) (*page, error) {
-	address, err := v.parseAddress("email")
-	if err != nil {
-		return nil, err
+// that neither the response nor its timing reveals whether the address is known. For the same reason
+// its command is not the form's last one, whose success a repeated form would show.
+func askForLink(v *visit) (err error) {
+	asked := linkRequest{deadLink: v.value("id"), language: v.language, request: v.requestID("login link")}
+	if asked.deadLink == "" {
+		if asked.address, err = v.parseAddress("email"); err != nil {
+			return err
+		}
 	}
 	err = v.view(func(tx *store.ReadTx) error {
 		if !tx.KnowsAddresses() {
@@ -114,15 +130,17 @@ func askForLink(v *visit) (*page, error) {
 		return nil
 	})
 	if err != nil {
-		return nil, err
+		return err
 	}
 	select {
-	case v.server.linkRequests <- linkRequest{address, v.language}:
-		return v.message("login.sent", "login.sent_text"), nil
+	case v.server.linkRequests <- asked:
+		return nil
 	default:
-		return nil, v.fail(http.StatusServiceUnavailable, "error.later")
+		return v.later()
 	}
 }
+
+func showLinkSent(v *visit) (*page, error) { return v.message("login.sent", "login.sent_text"), nil }
 
 // sendLinks handles requests for login links until ctx ends. It handles all waiting requests
 // concurrently, so that a crowd takes hardly longer than one visitor. The requests for one address
@@ -131,7 +149,7 @@ func (s *Server) sendLinks(ctx context.Context) {
 	for {
 		byAddress := map[registry.AddressKey][]linkRequest{}
 		add := func(asked linkRequest) {
-			key := registry.AddressKeyOf(asked.address)
+			key := registry.AddressKeyOf(asked.address + asked.deadLink)
 			byAddress[key] = append(byAddress[key], asked)
 		}
 		select {
@@ -159,22 +177,13 @@ func (s *Server) sendLinks(ctx context.Context) {
 	}
 }
 
-// sendLink proposes a login link if the site serves a contact with the address. It tries both the
-// ASCII and the Unicode form of an internationalised mail domain, because they have different keys
-// below registry.LevelMailboxKeys.
+// sendLink proposes a login link if the site serves a contact with the address.
 func (s *Server) sendLink(ctx context.Context, asked linkRequest) (err error) {
 	defer s.cfg.Panics.Catch(&err, "route", "login link")
 	var link *fsmpb.PortalLink
-	local, domain, _ := strings.Cut(asked.address, "@")
 	err = s.cfg.State.View(func(tx *store.ReadTx) error {
-		c, err := firstContactOf(ctx, tx, tx.AddressKeyOf(asked.address))
-		if c == nil && err == nil && tx.FeatureLevel() < registry.LevelMailboxKeys {
-			c, err = firstContactOf(ctx, tx, tx.AddressKeyOf(local+"@"+idn.Display(domain)))
-		}
-		if c == nil && err == nil {
-			c = contactInOtherCase(ctx, tx, asked.address)
-		}
-		if c != nil {
+		c, err := asked.contact(ctx, tx)
+		if c != nil && house.PortalServes(tx, c) {
 			link = house.LoginLinkFor(tx, c, asked.language, s.cfg.Now())
 		}
 		return err
@@ -182,22 +191,43 @@ func (s *Server) sendLink(ctx context.Context, asked linkRequest) (err error) {
 	if err != nil || link == nil {
 		return err
 	}
-	_, err = s.propose(ctx, &fsmpb.Command{Body: &fsmpb.Command_PortalLink{PortalLink: link}})
-	return err
+	return s.propose(ctx, &fsmpb.Command{RequestId: asked.request, Body: &fsmpb.Command_PortalLink{PortalLink: link}})
 }
 
-// linkedContact returns the contact that a mailed link names or, if the link names an e-mail
-// address, the first contact with that address. It fails unless works accepts the link for the
+// contact returns a contact with the address that a link is asked for, or nil. It tries both the
+// ASCII and the Unicode form of an internationalised mail domain, because they have different keys
+// below registry.LevelMailboxKeys.
+func (asked linkRequest) contact(ctx context.Context, tx *store.ReadTx) (*registry.Contact, error) {
+	if asked.deadLink != "" {
+		return contactOfLink(ctx, tx, asked.deadLink)
+	}
+	local, domain, _ := strings.Cut(asked.address, "@")
+	c, err := firstContactOf(ctx, tx, tx.AddressKeyOf(asked.address))
+	if c == nil && err == nil && tx.FeatureLevel() < registry.LevelMailboxKeys {
+		c, err = firstContactOf(ctx, tx, tx.AddressKeyOf(local+"@"+idn.Display(domain)))
+	}
+	if c == nil && err == nil {
+		c = contactInOtherCase(ctx, tx, asked.address)
+	}
+	return c, err
+}
+
+// contactOfLink returns the contact that the id of a mailed link names or, if it names an e-mail
+// address, the first contact with that address. It returns nil if there is none.
+func contactOfLink(ctx context.Context, tx *store.ReadTx, id string) (*registry.Contact, error) {
+	// the key of an address is too long to be a contact's id
+	if address, isAddress := registry.Recipient(registry.ToAddress + ":" + id).Address(); isAddress {
+		return firstContactOf(ctx, tx, address)
+	}
+	c, _ := tx.Contact(registry.ContactID(id))
+	return c, nil
+}
+
+// linkedContact returns the contact of a mailed link. It fails unless works accepts the link for the
 // contact. Nothing is proposed for a link that fails here, so strangers cannot write to the log.
 func (v *visit) linkedContact(works func(*store.ReadTx, *registry.Contact) bool) (c *registry.Contact, err error) {
-	err = v.view(func(tx *store.ReadTx) error {
-		var err error
-		// the key of an address is too long to be a contact's id
-		if address, isAddress := registry.Recipient(registry.ToAddress + ":" + v.value("id")).Address(); isAddress {
-			c, err = firstContactOf(v.ctx, tx, address)
-		} else {
-			c, _ = tx.Contact(registry.ContactID(v.value("id")))
-		}
+	err = v.view(func(tx *store.ReadTx) (err error) {
+		c, err = contactOfLink(v.ctx, tx, v.value("id"))
 		if err == nil && (c == nil || !works(tx, c)) {
 			return v.deadLink()
 		}
@@ -218,6 +248,9 @@ func (v *visit) isLoginLink(tx *store.ReadTx, c *registry.Contact) bool {
 
 func showEntrance(v *visit) (*page, error) {
 	c, err := v.linkedContact(v.isLoginLink)
+	if dead, isDead := errors.AsType[*failure](err); isDead {
+		return v.offerNewLink(dead), nil
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -226,30 +259,66 @@ func showEntrance(v *visit) (*page, error) {
 	}, nil
 }
 
-func enter(v *visit) (*page, error) {
-	var address registry.AddressKey
+// offerNewLink returns the page of a login link that does not work. It is the same whether or not the
+// link's id names anybody.
+func (v *visit) offerNewLink(dead *failure) *page {
+	s := section{Links: []link{{Text: v.text("login.title"), URL: "/login"}}}
+	if v.session != nil {
+		s.Links = []link{{Text: v.text("names.title"), URL: "/names"}}
+	}
+	if id := v.value("id"); id != "" {
+		s.Text = v.texts("login.new_about")
+		s.Form = &form{Action: "/login", Button: v.text("login.new"), Fields: []field{hidden("id", id)}}
+	}
+	return &page{Title: v.text("login.dead"), Status: dead.Status, Failure: dead, Sections: []section{s}}
+}
+
+// newSessionKey returns the key of the session that the form opens for an address.
+func (v *visit) newSessionKey(address registry.AddressKey) registry.SessionKey {
+	return registry.NewSessionKey(address, v.secret("session"))
+}
+
+func enter(v *visit) error {
+	var key registry.SessionKey
 	c, err := v.linkedContact(func(tx *store.ReadTx, c *registry.Contact) bool {
-		address = tx.AddressKey(c)
+		key = v.newSessionKey(tx.AddressKey(c))
 		return v.isLoginLink(tx, c)
+	})
+	if err != nil {
+		return err
+	}
+	return v.propose(&fsmpb.Command{
+		Body: &fsmpb.Command_PortalLogin{PortalLogin: &fsmpb.PortalLogin{Contact: string(c.ID), Secret: v.value("code"), Session: key[:]}},
+	})
+}
+
+// answerEntered gives the browser the cookie of the session, as long as that is open.
+func answerEntered(v *visit, _ *fsmpb.Result) (*page, error) {
+	var address registry.AddressKey
+	_, err := v.linkedContact(func(tx *store.ReadTx, c *registry.Contact) bool {
+		address = tx.AddressKey(c)
+		return house.IsPortalSession(tx, v.newSessionKey(address), v.now)
 	})
 	if err != nil {
 		return nil, err
 	}
-	secret := rand.Text()
-	key := registry.NewSessionKey(address, secret)
-	if _, err := v.propose(&fsmpb.Command{
-		Body: &fsmpb.Command_PortalLogin{PortalLogin: &fsmpb.PortalLogin{Contact: string(c.ID), Secret: v.value("code"), Session: key[:]}},
-	}); err != nil {
-		return nil, err
-	}
-	v.setCookie(sessionCookie, hex.EncodeToString(address[:])+"."+secret)
+	v.setCookie(sessionCookie, hex.EncodeToString(address[:])+"."+v.secret("session"))
 	return seeOther("/names"), nil
 }
 
-func logOut(v *visit) (*page, error) {
+func logOut(v *visit) error {
+	if v.session == nil {
+		return nil
+	}
+	return v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalLogout{PortalLogout: &fsmpb.PortalLogout{Session: v.session[:]}}})
+}
+
+// answerLoggedOut also replaces the browser's cookie, so that the next person at this browser can open
+// no result page from its history.
+func answerLoggedOut(v *visit, _ *fsmpb.Result) (*page, error) {
 	v.setCookie(sessionCookie, "")
-	_, err := v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalLogout{PortalLogout: &fsmpb.PortalLogout{Session: v.session[:]}}})
-	return seeOther("/login?done=logged_out"), err
+	v.browser = newToken()
+	return seeOther("/login?done=logged_out"), nil
 }
 
 // isAddressLink reports whether the request comes from a valid link in a mail that asks the contact
@@ -268,11 +337,14 @@ func showAddressLink(v *visit) (*page, error) {
 	}, nil
 }
 
-func confirmByLink(v *visit) (*page, error) {
+func confirmByLink(v *visit) error {
 	c, err := v.linkedContact(v.isAddressLink)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	_, err = v.propose(&fsmpb.Command{Body: &fsmpb.Command_MailConfirm{MailConfirm: &fsmpb.MailConfirm{Id: string(c.ID), Secret: v.value("code")}}})
-	return v.message("done.confirmed", "data.confirmed_text"), err
+	return v.propose(&fsmpb.Command{Body: &fsmpb.Command_MailConfirm{MailConfirm: &fsmpb.MailConfirm{Id: string(c.ID), Secret: v.value("code")}}})
+}
+
+func showAddressConfirmed(v *visit) (*page, error) {
+	return v.message("done.confirmed", "data.confirmed_text"), nil
 }

@@ -296,8 +296,26 @@ func (v *visit) namePage(title string, sections ...section) *page {
 	return &page{Title: v.text(title), Back: &link{Text: idn.Display(string(v.domain.Name)), URL: v.namePath()}, Sections: sections}
 }
 
-// requireUnlocked returns an error if the domain cannot be updated now. A change that takes several
-// EPP commands calls it before sending the first.
+// update sets one part of the domain in the URL path, such as orders.Servers, to want, after the steps
+// that this needs.
+func (v *visit) update(part int, want []string, before ...step) error {
+	parts := orders.PartsOf(v.domain)
+	parts[part] = want
+	return v.updateParts(parts, before...)
+}
+
+// updateParts is update for all parts, in one command. That command is left out if no part would change.
+func (v *visit) updateParts(parts orders.Parts, before ...step) error {
+	have := orders.PartsOf(v.domain)
+	if have.Equal(parts) {
+		return v.orderAll(before...)
+	}
+	body, extensions := orders.Update(v.tld, v.domain, &parts, string(v.domain.Registrant))
+	return v.orderAll(append(before, step{Body: body, Extensions: extensions})...)
+}
+
+// requireUnlocked returns an error if the domain cannot be updated now. Its lock then also covers the
+// addresses of its name servers.
 func (v *visit) requireUnlocked() error {
 	d := v.domain
 	if d.Phase != registry.PhaseNone || d.Pending != nil || d.Transfer.IsPending() ||
@@ -305,22 +323,4 @@ func (v *visit) requireUnlocked() error {
 		return registry.CodeStatusProhibits
 	}
 	return nil
-}
-
-// update sets one part of the domain in the URL path, such as orders.Servers, to want. It sends
-// nothing if the part would not change.
-func (v *visit) update(part int, want []string) error {
-	parts := orders.PartsOf(v.domain)
-	parts[part] = want
-	return v.updateParts(parts)
-}
-
-// updateParts is update for all parts, in one command.
-func (v *visit) updateParts(parts orders.Parts) error {
-	have := orders.PartsOf(v.domain)
-	if have.Equal(parts) {
-		return nil
-	}
-	body, extensions := orders.Update(v.tld, v.domain, &parts, string(v.domain.Registrant))
-	return v.order(body, extensions...)
 }

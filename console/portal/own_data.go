@@ -20,9 +20,9 @@ func ownDataRoutes() []route {
 	return []route{
 		{Path: "/data", Access: loggedIn, Menu: "data.title", Show: showOwnData},
 		{Path: "/data/{id}/download", Access: ownContact, Show: download},
-		{Path: "/data/{id}/confirm", Access: ownContact, Submit: confirmAddress},
-		{Path: "/data/{id}/change", Access: ownContact, Show: showDetails, Submit: changeDetails},
-		{Path: "/data/{id}/erasure", Access: ownContact, Show: showErasure, Submit: askForErasure},
+		{Path: "/data/{id}/confirm", Access: ownContact, Submit: confirmAddress, Answer: leadsTo("/data?done=confirmed")},
+		{Path: "/data/{id}/change", Access: ownContact, Show: showDetails, Submit: changeDetails, Answer: answerDetails},
+		{Path: "/data/{id}/erasure", Access: ownContact, Show: showErasure, Submit: askForErasure, Answer: answerErasure},
 	}
 }
 
@@ -90,9 +90,8 @@ func download(v *visit) (*page, error) {
 	})
 }
 
-func confirmAddress(v *visit) (*page, error) {
-	_, err := v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalVerify{PortalVerify: &fsmpb.PortalVerify{Contact: string(v.contact.ID), Session: v.session[:]}}})
-	return seeOther("/data?done=confirmed"), err
+func confirmAddress(v *visit) error {
+	return v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalVerify{PortalVerify: &fsmpb.PortalVerify{Contact: string(v.contact.ID), Session: v.session[:]}}})
 }
 
 func (v *visit) dataPage(title string, s section) *page {
@@ -116,13 +115,13 @@ func showDetails(v *visit) (*page, error) {
 // changeDetails changes a contact's postal address and telephone number. It changes neither the
 // name, since another name means another holder, nor the e-mail address, since that is what the
 // visitor logs in with.
-func changeDetails(v *visit) (*page, error) {
+func changeDetails(v *visit) error {
 	if err := v.requireEditable(); err != nil {
-		return nil, err
+		return err
 	}
 	postal, voice, err := v.parsePerson(v.addressFields(v.contact, nil))
 	if err != nil {
-		return nil, err
+		return err
 	}
 	old := &v.contact.Postal[0]
 	change := &eppxml.ContactChg{}
@@ -134,7 +133,14 @@ func changeDetails(v *visit) (*page, error) {
 	if voice != v.contact.Voice.Number {
 		change.Voice = &eppxml.Phone{Number: voice}
 	}
-	return seeOther("/data?done=saved"), v.order(&eppxml.ContactUpdate{ID: string(v.contact.ID), Chg: change})
+	return v.order(&eppxml.ContactUpdate{ID: string(v.contact.ID), Chg: change})
+}
+
+func answerDetails(_ *visit, result *fsmpb.Result) (*page, error) {
+	if isPending(result) {
+		return seeOther("/data?done=pending"), nil
+	}
+	return seeOther("/data?done=saved"), nil
 }
 
 func showErasure(v *visit) (*page, error) {
@@ -153,11 +159,18 @@ func showErasure(v *visit) (*page, error) {
 	return v.dataPage("erasure.title", s), err
 }
 
-func askForErasure(v *visit) (*page, error) {
+func askForErasure(v *visit) error {
 	if id := v.value("withdraw"); id != "" {
-		return seeOther("/data?done=withdrawn"), v.withdraw(id)
+		return v.withdraw(id)
 	}
-	return seeOther(v.r.URL.EscapedPath()), v.request(registry.RequestErasure, &fsmpb.PortalRequest{Contact: string(v.contact.ID)})
+	return v.request(registry.RequestErasure, &fsmpb.PortalRequest{Contact: string(v.contact.ID)})
+}
+
+func answerErasure(v *visit, _ *fsmpb.Result) (*page, error) {
+	if v.value("withdraw") != "" {
+		return seeOther("/data?done=withdrawn"), nil
+	}
+	return seeOther(v.r.URL.EscapedPath()), nil
 }
 
 func (v *visit) customerIn(tx *store.ReadTx) invoice.SiteCustomer {

@@ -24,6 +24,8 @@ type page struct {
 	// If location or download is set, the response is a redirect or a file instead of a page.
 	location string
 	download []byte
+	// receipt is set if location is that of a result page.
+	receipt url.Values
 	// fileName and fileType are those of the download.
 	fileName, fileType string
 }
@@ -71,12 +73,16 @@ type link struct {
 	IsCurrent           bool
 	// IsMain and IsHarmful are for a link that looks like a button.
 	IsMain, IsHarmful bool
+	// OpensTab leaves the present page open.
+	OpensTab bool
 }
 
 type form struct {
 	// Action is empty for the page's own path.
-	Action, Button     string
-	Fields             []field
+	Action, Button string
+	Fields         []field
+	// Once is the token of a posted form, which frame.Ready sets.
+	Once               string
 	IsQuery, IsHarmful bool
 }
 
@@ -126,10 +132,26 @@ type frame struct {
 	IsRightToLeft     bool
 	Home, DeskEmail   string
 	visit             *visit
+	hasPostedForm     bool
 }
 
 // T returns a text of the catalogue.
 func (f *frame) T(key string) string { return f.visit.text(key) }
+
+// Logout returns the form in the menu that ends the session.
+func (f *frame) Logout() *form { return &form{Action: "/logout", Button: f.T("site.logout")} }
+
+// Ready returns the form with its action and, if it is posted, its token. The template calls it for
+// every form.
+func (f *frame) Ready(given *form) *form {
+	ready := *given
+	ready.Action = cmp.Or(ready.Action, f.visit.r.URL.EscapedPath())
+	if !ready.IsQuery {
+		ready.Once = f.visit.tokenFor(f.page)
+		f.hasPostedForm = true
+	}
+	return &ready
+}
 
 func (v *visit) render(p *page) {
 	switch {
@@ -151,19 +173,17 @@ func (v *visit) render(p *page) {
 	if v.rdapRoot != "" {
 		v.frameAtRDAP(f)
 	}
-	if done := "done." + v.r.URL.Query().Get("done"); s.catalogue.Has(done) && v.rdapRoot == "" && p.Failure == nil {
+	if done := "done." + v.receipt.Get(doneParameter); s.catalogue.Has(done) && p.Failure == nil {
 		f.Done = v.text(done)
-	}
-	for _, section := range p.Sections {
-		if section.Form != nil {
-			section.Form.Action = cmp.Or(section.Form.Action, v.r.URL.EscapedPath())
-		}
 	}
 	var out bytes.Buffer
 	if err := s.layout.Execute(&out, f); err != nil {
 		s.cfg.Logger.Error("a page of the site for registrants cannot be written", "route", v.r.Pattern, "error", err)
 		http.Error(v.w, v.text("error.later"), http.StatusInternalServerError)
 		return
+	}
+	if f.hasPostedForm {
+		v.keepBrowser()
 	}
 	v.w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	v.w.WriteHeader(cmp.Or(p.Status, http.StatusOK))

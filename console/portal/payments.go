@@ -16,9 +16,9 @@ const maxRequestsListed = 200
 
 func paymentRoutes() []route {
 	return []route{
-		{Path: "/names/{name}/renew", Access: holder, Show: showRenewal, Submit: renew},
-		{Path: "/payments", Access: loggedIn, Menu: "payments.title", Show: listPayments, Submit: renewSeveral},
-		{Path: "/payments/{reference}", Access: ownRequest, Show: showPayment, Submit: cancelOrder},
+		{Path: "/names/{name}/renew", Access: holder, Show: showRenewal, Submit: renew, Answer: answerRenewal},
+		{Path: "/payments", Access: loggedIn, Menu: "payments.title", Show: listPayments, Submit: renewSeveral, Answer: answerRenewal},
+		{Path: "/payments/{reference}", Access: ownRequest, Show: showPayment, Submit: cancelOrder, Answer: leadsTo("/payments/{reference}")},
 		{Path: "/payments/{reference}/pdf", Access: ownRequest, Show: downloadDocument},
 	}
 }
@@ -167,16 +167,14 @@ func showPayment(v *visit) (*page, error) {
 	return &page{Title: v.text("invoice.request"), Back: back, Sections: append([]section{s}, cancellation...)}, err
 }
 
-// cancelOrder leads back to the request's page. So does a second tap, when the order is cancelled already.
-func cancelOrder(v *visit) (*page, error) {
-	back := seeOther(pathTo("payments", v.payment.Reference))
+// cancelOrder does nothing if the order is cancelled already.
+func cancelOrder(v *visit) error {
 	if !v.payment.Has(registry.ItemOpen) {
-		return back, nil
+		return nil
 	}
-	_, err := v.propose(&fsmpb.Command{
+	return v.propose(&fsmpb.Command{
 		Body: &fsmpb.Command_PortalCancel{PortalCancel: &fsmpb.PortalCancel{PaymentRequest: v.payment.Reference, Session: v.session[:]}},
 	})
-	return back, err
 }
 
 // downloadDocument sends a PDF of the invoice in the parameter "invoice", which must belong to the

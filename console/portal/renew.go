@@ -63,25 +63,28 @@ func showRenewal(v *visit) (p *page, err error) {
 	return p, err
 }
 
-func renew(v *visit) (*page, error) {
+func renew(v *visit) error {
 	years, err := strconv.ParseUint(v.value("years"), 10, 8)
 	if err != nil {
-		return nil, v.invalid("years", "error.form")
+		return v.invalid("years", "error.form")
 	}
 	return v.askForRequest(&fsmpb.BillingRequest{Names: []string{string(v.domain.Name)}, Years: uint32(years)})
 }
 
 // renewSeveral asks for one payment request that renews several names. It leaves it to the state
 // machine to check that the names belong to the session.
-func renewSeveral(v *visit) (*page, error) {
+func renewSeveral(v *visit) error {
 	return v.askForRequest(&fsmpb.BillingRequest{Names: strings.Fields(v.value("names"))})
 }
 
-func (v *visit) askForRequest(r *fsmpb.BillingRequest) (*page, error) {
-	result, err := v.propose(&fsmpb.Command{
+func (v *visit) askForRequest(r *fsmpb.BillingRequest) error {
+	return v.propose(&fsmpb.Command{
 		Body: &fsmpb.Command_PortalRenew{PortalRenew: &fsmpb.PortalRenew{Request: r, Session: v.session[:], Language: v.language}},
 	})
-	return seeOther(pathTo("payments", result.GetPaymentRequest())), err
+}
+
+func answerRenewal(_ *visit, result *fsmpb.Result) (*page, error) {
+	return seeOther(pathTo("payments", result.GetPaymentRequest())), nil
 }
 
 // dueNames returns an item that offers to renew all of a customer's due names with one payment

@@ -12,7 +12,10 @@ import (
 )
 
 func reportRoutes() []route {
-	return []route{{Path: "/report", Access: public, Menu: "report.title", Limit: limitReports, Show: showReport, Submit: sendReport}}
+	return []route{{
+		Path: "/report", Access: public, Menu: "report.title", Limit: limitReports,
+		Show: showReport, Submit: sendReport, Answer: answerReported, Result: showReported,
+	}}
 }
 
 // reportFields returns the fields of the form.
@@ -33,32 +36,38 @@ func showReport(v *visit) (*page, error) {
 	}}}, nil
 }
 
-func sendReport(v *visit) (*page, error) {
+func sendReport(v *visit) error {
 	_, category, details, reporter := v.reportFields()
 	name, err := v.reportedName()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if err := v.checkEntries([]field{category, reporter}); err != nil {
-		return nil, err
+		return err
 	}
 	text := registry.PlainLines(v.r.PostFormValue(details.Name))
 	switch {
 	case text == "":
-		return nil, v.invalid(details.Name, "error.missing", "label", details.Label)
+		return v.invalid(details.Name, "error.missing", "label", details.Label)
 	case utf8.RuneCountInString(text) > registry.MaxAbuseDetailsChars || strings.ContainsFunc(strings.ReplaceAll(text, "\n", ""), registry.IsDeceptive):
-		return nil, v.invalid(details.Name, "report.bad_details", "most", strconv.Itoa(registry.MaxAbuseDetailsChars))
+		return v.invalid(details.Name, "report.bad_details", "most", strconv.Itoa(registry.MaxAbuseDetailsChars))
 	}
-	result, err := v.propose(&fsmpb.Command{Body: &fsmpb.Command_AbuseReportAdd{AbuseReportAdd: &fsmpb.AbuseReportAdd{
+	err = v.propose(&fsmpb.Command{Body: &fsmpb.Command_AbuseReportAdd{AbuseReportAdd: &fsmpb.AbuseReportAdd{
 		Name: string(name), Category: v.value(category.Name), Details: text, Reporter: v.value(reporter.Name),
 	}}})
-	switch {
-	case errors.Is(err, registry.CodeParameterPolicy):
-		return nil, v.invalid("", "report.too_many")
-	case err != nil:
-		return nil, err
+	if errors.Is(err, registry.CodeParameterPolicy) {
+		return v.invalid("", "report.too_many")
 	}
-	return v.message("report.done", "report.done_text", "id", result.GetAbuseReport(), "name", string(name)), nil
+	return err
+}
+
+func answerReported(v *visit, result *fsmpb.Result) (*page, error) {
+	name, err := v.reportedName()
+	return v.result("id", result.GetAbuseReport(), "name", string(name)), err
+}
+
+func showReported(v *visit) (*page, error) {
+	return v.message("report.done", "report.done_text", "id", v.receipt.Get("id"), "name", v.receipt.Get("name")), nil
 }
 
 // hostIn returns the host name in typed text, which may be a pasted URL or e-mail address.

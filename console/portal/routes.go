@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
 	"cadastre/internal/prefixlimit"
 	"cadastre/internal/webserver"
@@ -42,7 +43,8 @@ const (
 	holder
 )
 
-// route is a page of the site. Show answers GET and never changes anything. Submit answers POST.
+// route is a page of the site. Show and Result answer GET, and never change anything. Submit and
+// Answer handle POST, as once.go describes.
 type route struct {
 	Path   string
 	Access access
@@ -55,44 +57,20 @@ type route struct {
 	Limit limit
 	// Show is also called when Submit fails, to show the form again with the visitor's entries and
 	// the error.
-	Show, Submit func(*visit) (*page, error)
+	Show func(*visit) (*page, error)
+	// Submit carries out the form, with at most one call of propose, order or orderAll.
+	Submit func(*visit) error
+	// Answer returns the redirect for a form that is done. It gets the result of the form's last
+	// command, or nil if there was none. For a repeated form it runs without Submit and without the
+	// object that the path names.
+	Answer func(*visit, *fsmpb.Result) (*page, error)
+	// Result is the page to which visit.result leads. It finds its values in visit.receipt.
+	Result func(*visit) (*page, error)
 }
 
 func routes() []route {
 	return slices.Concat(applicationRoutes(), lookupRoutes(), nameRoutes(), serverRoutes(),
 		contactRoutes(), holderRoutes(), paymentRoutes(), ownDataRoutes(), reportRoutes(), loginRoutes())
-}
-
-// limit identifies a rate limit. Each node counts for itself, and a client is one IPv4 address or
-// one IPv6 /64. The wider network that contains a client may do eight times as much.
-type limit uint8
-
-const (
-	limitChanges limit = iota
-	limitPages
-	limitSearches
-	limitLookups
-	limitLogins
-	limitLinks
-	limitApplications
-	limitDownloads
-	limitDocuments
-	limitReports
-)
-
-// limits gives two numbers for each limit: how many requests a client may make at once, and how
-// many per hour after that.
-var limits = map[limit][2]float64{
-	limitChanges:      {30, 120},
-	limitPages:        {120, 7200},
-	limitSearches:     {30, 300},
-	limitLookups:      {30, 300},
-	limitLogins:       {10, 20},
-	limitLinks:        {20, 60},
-	limitApplications: {10, 10},
-	limitDownloads:    {5, 20},
-	limitDocuments:    {20, 120},
-	limitReports:      {5, 5},
 }
 
 func (s *Server) newMux() *http.ServeMux {
@@ -118,7 +96,11 @@ func (s *Server) newMux() *http.ServeMux {
 
 func (s *Server) handle(rt route) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
+		ctx := r.Context()
+		if r.Method == http.MethodPost { // a second tap makes the browser drop the first request, which must not stop half way
+			ctx = context.WithoutCancel(ctx)
+		}
+		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 		defer cancel()
 		v := &visit{server: s, ctx: ctx, w: w, r: r, now: s.cfg.Now()}
 		p, err := v.answer(&rt)
@@ -132,6 +114,7 @@ func (s *Server) handle(rt route) http.HandlerFunc {
 
 func (v *visit) answer(rt *route) (p *page, err error) {
 	defer v.server.cfg.Panics.Catch(&err, "route", v.r.Pattern)
+	v.recogniseBrowser()
 	isPost := v.r.Method == http.MethodPost
 	if isPost {
 		_ = http.NewResponseController(v.w).SetReadDeadline(time.Now().Add(formTimeout)) // if that fails, so does the read
@@ -149,31 +132,19 @@ func (v *visit) answer(rt *route) (p *page, err error) {
 	if err := v.admit(rt); err != nil {
 		return nil, err
 	}
-	if !isPost {
-		return rt.Show(v)
+	if isPost {
+		return v.submit(rt)
 	}
-	if err := v.allow(rt.Limit); err != nil {
-		return nil, err
-	}
-	if p, err = rt.Submit(v); err == nil || rt.Show == nil {
-		return p, err
-	}
-	again, showErr := rt.Show(v)
-	if showErr != nil {
-		return nil, showErr
-	}
-	again.showFailure(v, v.failureOf(err))
-	return again, nil
+	return v.show(rt)
 }
 
-// errLogIn makes errorPage redirect to the login page.
+// errLogIn makes errorPage ask the visitor to log in.
 var errLogIn = errors.New("not logged in")
 
-// admit loads the session and the object that the URL path names, and refuses the request if the
-// session has no right to that object. Somebody else's name gets the same error as a name that does
-// not exist.
+// admit loads what every page needs and the session, and refuses the request if the route needs a
+// session that is not there.
 func (v *visit) admit(rt *route) error {
-	if err := v.allow(limitPages); err != nil {
+	if err := v.allowRequest(rt); err != nil {
 		return err
 	}
 	if rt.Show == nil && rt.Submit == nil {
@@ -198,11 +169,18 @@ func (v *visit) admit(rt *route) error {
 		if key, hasCookie := v.sessionCookie(); hasCookie && house.IsPortalSession(tx, key, v.now) {
 			v.session = &key
 		}
-		switch {
-		case rt.Access == public:
-		case v.session == nil:
+		if rt.Access != public && v.session == nil {
 			return errLogIn
-		case !v.reaches(tx, rt.Access):
+		}
+		return nil
+	})
+}
+
+// reach loads the object that the URL path names, and refuses the request if the session has no
+// right to that object. Somebody else's name gets the same error as a name that does not exist.
+func (v *visit) reach(needed access) error {
+	return v.view(func(tx *store.ReadTx) error {
+		if needed != public && !v.reaches(tx, needed) {
 			return v.notFound()
 		}
 		return nil

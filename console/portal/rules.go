@@ -30,6 +30,16 @@ func (v *visit) ruleText(refusal *registry.Error) string {
 	return v.text("rule.other")
 }
 
+// refusedValue returns a sentence with the address, name server or part of a record that a rule has
+// refused, or "". A rule on the number of such values has that number as its value.
+func (v *visit) refusedValue(refusal *registry.Error) string {
+	isCount := refusal.Field == "dsData" || (refusal.Field == "ns" && !strings.Contains(refusal.Value, "."))
+	if ruleOfField[refusal.Field] == "" || refusal.Value == "" || isCount {
+		return ""
+	}
+	return v.text("error.value", "value", refusal.Value) + " "
+}
+
 // namedRuleText returns the text for a refusal by a named rule. It also translates the rule's
 // values that are codes, such as roles and countries.
 func (v *visit) namedRuleText(rule *registry.Rule) string {

@@ -39,11 +39,15 @@ type Order struct {
 	Registrar registry.RegistrarID
 	Contact   registry.ContactID
 	Frame     []byte
+	// Request is the request id, by which an order that is sent again takes effect once.
+	Request *fsmpb.RequestID
 }
 
 // Config is what the site needs.
 type Config struct {
 	Look
+	// NodeID is what the history records as the node that took a command.
+	NodeID  string
 	State   *store.Store
 	Cluster Cluster
 	// Exchange has the node's EPP server answer an order. The error is the refusal of a rule, if any.

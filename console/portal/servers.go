@@ -16,8 +16,8 @@ import (
 
 func serverRoutes() []route {
 	return []route{
-		{Path: "/names/{name}/servers", Access: changesServers, Show: showServers, Submit: setServers},
-		{Path: "/names/{name}/dnssec", Access: changesServers, Show: showSigners, Submit: setSigners},
+		{Path: "/names/{name}/servers", Access: changesServers, Show: showServers, Submit: setServers, Answer: answerSaved},
+		{Path: "/names/{name}/dnssec", Access: changesServers, Show: showSigners, Submit: setSigners, Answer: answerSaved},
 	}
 }
 
@@ -78,10 +78,11 @@ func (v *visit) parseServers() (servers []registry.HostAttribute, err error) {
 	return servers, policy.CheckNameServerCount(v.tld, len(servers))
 }
 
-// hostOrders returns the EPP commands that the name servers need before the domain can use them.
-// outside creates the missing hosts outside the registry. glued creates the hosts under the domain,
-// or updates their addresses.
-func (v *visit) hostOrders(servers []registry.HostAttribute) (outside, glued []eppxml.Body, err error) {
+// hostSteps returns the EPP commands that the name servers need before the domain can use them. They
+// create the missing hosts outside the registry, and then create the hosts under the domain or update
+// their addresses.
+func (v *visit) hostSteps(servers []registry.HostAttribute) (steps []step, err error) {
+	var glued []step
 	addresses := func(name registry.DomainName, all []netip.Addr) []string {
 		return strings.Fields(orders.Server(name, all))[1:]
 	}
@@ -90,23 +91,24 @@ func (v *visit) hostOrders(servers []registry.HostAttribute) (outside, glued []e
 			host, found := tx.Host(s.Name)
 			_, isInside := tx.TLDOf(s.Name)
 			want := addresses(s.Name, s.Addresses)
+			saved := v.text("servers.saved", "name", string(s.Name), "addresses", strings.Join(want, ", "))
 			switch {
 			case !found && !isInside:
-				outside = append(outside, &eppxml.HostCreate{Name: string(s.Name)})
+				steps = append(steps, step{Body: &eppxml.HostCreate{Name: string(s.Name)}})
 			case !found && !v.isGlued(s.Name):
 				return v.invalid("servers", "servers.unknown", "name", string(s.Name))
 			case !found:
-				glued = append(glued, &eppxml.HostCreate{Name: string(s.Name), Addrs: orders.Addresses(want)})
+				glued = append(glued, step{Body: &eppxml.HostCreate{Name: string(s.Name), Addrs: orders.Addresses(want)}, Saved: saved})
 			case v.isGlued(s.Name):
 				have := addresses(s.Name, host.Addresses)
 				if add, remove := hostChange(orders.Missing(have, want)), hostChange(orders.Missing(want, have)); add != nil || remove != nil {
-					glued = append(glued, &eppxml.HostUpdate{Name: string(s.Name), Add: add, Rem: remove})
+					glued = append(glued, step{Body: &eppxml.HostUpdate{Name: string(s.Name), Add: add, Rem: remove}, Saved: saved})
 				}
 			}
 		}
 		return nil
 	})
-	return outside, glued, err
+	return append(steps, glued...), err
 }
 
 func hostChange(addresses []string) *eppxml.HostAddRem {
@@ -114,20 +116,6 @@ func hostChange(addresses []string) *eppxml.HostAddRem {
 		return nil
 	}
 	return &eppxml.HostAddRem{Addrs: orders.Addresses(addresses)}
-}
-
-func (v *visit) prepareHosts(servers []registry.HostAttribute) error {
-	outside, glued, err := v.hostOrders(servers)
-	if err != nil {
-		return err
-	}
-	for i, body := range slices.Concat(outside, glued) {
-		if err := v.order(body); err != nil {
-			return err
-		}
-		v.isPartlyDone = i >= len(outside)
-	}
-	return nil
 }
 
 // serverParts returns the name servers in the spelling of orders.Parts.
@@ -141,35 +129,36 @@ func (v *visit) serverParts(servers []registry.HostAttribute) (parts []string) {
 	return parts
 }
 
-func setServers(v *visit) (*page, error) {
+func setServers(v *visit) error {
 	servers, err := v.parseServers()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if err := v.requireUnlocked(); err != nil {
-		return nil, err
+		return err
 	}
 	want := v.serverParts(servers)
 	parts := orders.PartsOf(v.domain)
 	parts[orders.Servers] = want
 	if parts[orders.Signers], err = v.chosenSigners(want); err != nil {
-		return nil, err
+		return err
 	}
+	var steps []step
 	if !v.tld.Policy.HostAttributes {
-		if err := v.prepareHosts(servers); err != nil {
-			return nil, err
+		if steps, err = v.hostSteps(servers); err != nil {
+			return err
 		}
 	}
-	if err := v.updateParts(parts); err != nil {
-		return nil, err
+	if err := v.updateParts(parts, steps...); err != nil {
+		return err
 	}
 	for _, name := range v.domain.NameServers {
 		if v.isGlued(name) && !slices.Contains(want, string(name)) && !v.isPending {
 			// this fails, and the host stays, if another domain uses it
-			_ = v.order(&eppxml.HostDelete{Name: string(name)})
+			v.tidyUp(&eppxml.HostDelete{Name: string(name)})
 		}
 	}
-	return v.saved(), nil
+	return nil
 }
 
 // signersField returns an empty field for the records that the TLD takes.
@@ -204,13 +193,10 @@ func (v *visit) parseSigners() ([]string, error) {
 	}
 }
 
-func setSigners(v *visit) (*page, error) {
+func setSigners(v *visit) error {
 	want, err := v.parseSigners()
 	if err != nil {
-		return nil, err
+		return err
 	}
-	if err := v.update(orders.Signers, want); err != nil {
-		return nil, err
-	}
-	return v.saved(), nil
+	return v.update(orders.Signers, want)
 }

@@ -3,20 +3,14 @@ package portal
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
-	"math"
 	"net/http"
 	"net/url"
-	"strconv"
 	"strings"
 	"time"
 
-	"cadastre/epp/eppxml"
-	"cadastre/epp/orders"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
-	"cadastre/internal/webserver"
 	"cadastre/query/invoice"
 	"cadastre/query/texts"
 	"cadastre/registry"
@@ -50,18 +44,27 @@ type visit struct {
 	deskEmail string
 	// session is nil for the public.
 	session *registry.SessionKey
-	// admit sets those of the following fields that the route's Access refers to.
+	// reach sets those of the following fields that the route's Access refers to.
 	contact *registry.Contact
 	payment *registry.PaymentRequest
 	domain  *registry.Domain
 	tld     *registry.TLD
 	rights  house.PortalRights
 
+	// browser is the value of the browser's cookie, and isKnownBrowser is set if the request had it.
+	browser        string
+	isKnownBrowser bool
+	// receipt has the values of the receipt in the URL, if that is this visitor's.
+	receipt url.Values
+
+	// attempt identifies a posted form, however often it is sent.
+	attempt        []byte
+	hasLastCommand bool
 	// isPending is set once an order waits for manual review.
 	isPending bool
-	// isPartlyDone is set once one step of a change has taken effect, so that the visitor can be
+	// savedParts describe the steps of a change that have taken effect, so that the visitor can be
 	// told if a later step fails.
-	isPartlyDone bool
+	savedParts []string
 }
 
 func (v *visit) chooseLanguage() {
@@ -76,9 +79,11 @@ func (v *visit) chooseLanguage() {
 	}
 }
 
-// setCookie sets a cookie for this host alone; an empty value deletes it.
-func (v *visit) setCookie(name, value string) {
-	cookie := &http.Cookie{Name: name, Value: value, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteLaxMode}
+// setCookie sets a cookie for this host alone, until the browser is closed; an empty value deletes it.
+func (v *visit) setCookie(name, value string) { v.setCookieFor(name, value, 0) }
+
+func (v *visit) setCookieFor(name, value string, life time.Duration) {
+	cookie := &http.Cookie{Name: name, Value: value, Path: "/", MaxAge: int(life.Seconds()), Secure: true, HttpOnly: true, SameSite: http.SameSiteLaxMode}
 	if value == "" {
 		cookie.MaxAge = -1
 	}
@@ -144,94 +149,37 @@ func (v *visit) parseAddress(field string) (string, error) {
 
 func (v *visit) view(fn func(*store.ReadTx) error) error { return v.server.cfg.State.View(fn) }
 
-// allow counts the request against a limit.
-func (v *visit) allow(l limit) error {
-	isAllowed, wait := v.server.limiters[l].Allow(webserver.ClientAddr(v.r.RemoteAddr), 1, v.now)
-	if isAllowed {
-		return nil
-	}
-	v.w.Header().Set("Retry-After", strconv.Itoa(int(math.Ceil(wait.Seconds()))))
-	return v.fail(http.StatusTooManyRequests, "error.too_many")
-}
-
-// propose has the cluster apply a command of the site, and returns a refusal as an error.
-func (v *visit) propose(command *fsmpb.Command) (*fsmpb.Result, error) {
+// propose has the cluster apply the only command of a form, and returns a refusal as an error.
+func (v *visit) propose(command *fsmpb.Command) error {
+	command.RequestId = v.lastRequestID()
 	return v.server.propose(v.ctx, command)
 }
 
-func (s *Server) propose(ctx context.Context, command *fsmpb.Command) (*fsmpb.Result, error) {
+func (s *Server) propose(ctx context.Context, command *fsmpb.Command) error {
 	command.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "portal"}
 	if err := fsm.Lookup(command).Validate(); err != nil {
-		return nil, err
+		return err
 	}
 	result, err := s.cfg.Cluster.Propose(ctx, command)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return result, fsm.ResultError(result)
+	return fsm.ResultError(result)
 }
 
-// request proposes an application, a handover or a request for erasure, under a new random
-// reference.
+// request proposes an application, a handover or a request for erasure, under a new reference.
 func (v *visit) request(kind registry.RequestKind, r *fsmpb.PortalRequest) error {
-	r.Id = newReference()
+	r.Id = v.reference("request")
 	r.Kind = string(kind)
 	r.Language = v.language
 	if kind != registry.RequestApplication {
 		r.Session = v.session[:]
 	}
-	_, err := v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalRequest{PortalRequest: r}})
-	return err
+	return v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalRequest{PortalRequest: r}})
 }
 
 func (v *visit) withdraw(id string) error {
-	_, err := v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalWithdraw{PortalWithdraw: &fsmpb.PortalWithdraw{Id: id, Session: v.session[:]}}})
-	return err
-}
-
-func newReference() string {
-	id := make([]byte, registry.RequestIDLength)
-	_, _ = rand.Read(id) // it never fails
-	for i, b := range id {
-		id[i] = registry.RequestIDLetters[int(b)%len(registry.RequestIDLetters)]
-	}
-	return string(id)
-}
-
-// The result codes of EPP that the site tells apart (RFC 5730 section 3).
-const eppPending, eppFirstError, eppStatusProhibits, eppFailed = 1001, 2000, 2304, 2400
-
-// order sends an EPP command for the house registrar, on behalf of the contact through which the
-// visitor was admitted to the route. The state machine checks that contact's rights again.
-func (v *visit) order(body eppxml.Body, extensions ...[]byte) error {
-	order := &Order{Contact: v.rights.Contact}
-	if v.domain != nil {
-		order.Registrar = v.domain.Sponsor
-	} else {
-		order.Registrar = v.contact.Sponsor
-		order.Contact = v.contact.ID
-	}
-	var err error
-	if order.Frame, err = orders.Frame("portal-"+newReference(), body, extensions...); err != nil {
-		return err
-	}
-	response, refusal := v.server.cfg.Exchange(v.ctx, order)
-	answer, err := eppxml.ParseResponse(response)
-	switch {
-	case err != nil:
-		return err
-	case answer.Code() < eppFirstError:
-		v.isPending = v.isPending || answer.Code() == eppPending
-		return nil
-	case refusal != nil:
-		return refusal
-	case answer.Code() >= eppFailed:
-		return registry.CodeUnavailable
-	case answer.Code() == eppStatusProhibits:
-		return registry.CodeStatusProhibits
-	default:
-		return &registry.Error{Code: registry.CodeParameterSyntax}
-	}
+	return v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalWithdraw{PortalWithdraw: &fsmpb.PortalWithdraw{Id: id, Session: v.session[:]}}})
 }
 
 func pathTo(parts ...string) (path string) {
@@ -243,14 +191,5 @@ func pathTo(parts ...string) (path string) {
 
 // namePath returns the URL path of the page of the route's domain, or of one of its subpages.
 func (v *visit) namePath(below ...string) string {
-	return pathTo(append([]string{"names", string(v.domain.Name)}, below...)...)
-}
-
-// saved redirects to the domain's page, with a message that the change is saved or waits for
-// review.
-func (v *visit) saved() *page {
-	if v.isPending {
-		return seeOther(v.namePath() + "?done=pending")
-	}
-	return seeOther(v.namePath() + "?done=saved")
+	return pathTo(append([]string{"names", strings.ToLower(v.r.PathValue("name"))}, below...)...)
 }

@@ -2,6 +2,8 @@ package orders
 
 import (
 	"crypto/rand"
+	"crypto/sha256"
+	"slices"
 
 	"cadastre/epp/eppxml"
 	"cadastre/registry"
@@ -30,4 +32,10 @@ func NewTransferCode(kind registry.ObjectKind, key string, tlds []*registry.TLD)
 		return code, &eppxml.ContactUpdate{ID: key, Chg: &eppxml.ContactChg{AuthInfo: authInfo}}
 	}
 	return code, &eppxml.DomainUpdate{Name: key, Chg: &eppxml.DomainChg{AuthInfo: authInfo}}
+}
+
+// HashCode returns the hash that the registry keeps of a transfer code.
+func HashCode(salt []byte, code string) []byte {
+	sum := sha256.Sum256(slices.Concat(salt, []byte(code)))
+	return sum[:]
 }
