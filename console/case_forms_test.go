@@ -24,7 +24,7 @@ func TestStoryNamesAndMeasuresLeaveACase(t *testing.T) {
 	s.run(t, "case", "act", "C1", "hold", "--reason", "report", "--yes")
 	c := s.as(t, "support")
 	c.get("/cases/C1").follow("Undo an action").submit("Show what", "measure", "hold").has("cadastre case release C1 hold").
-		submit("Lift the hold", "reason", "cleaned").has("2 names. Locked.")
+		submit("Put the names back into the DNS", "reason", "cleaned").has("2 names. Locked.")
 	c.get("/cases/C1/release").submit("Show what", "names", "other.example").has("other.example is not in the case")
 	c.get("/domains/meadow.example").follow("Release from the case").has("Free of the case").submit("Release 1 name", "reason", "innocent").has("1 name. Locked.")
 	c.get("/domains/meadow.example").has("No locks")

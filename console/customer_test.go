@@ -29,7 +29,7 @@ func TestStoryClerkLooksAfterACustomer(t *testing.T) {
 		clerk.get("/billing/customer?number=1").has("Jane Muller, Bergen", "7.90 EUR of credit", "20.00 EUR", "INV-000001")
 		s.as(t, "auditor").get("/billing/customer?number=1").has("7.90 EUR").lacks("Muller")
 		clerk.get("/contacts/mill/export").submit("Put on record", "reason", "her letter").has("20.00 EUR")
-		clerk.get("/domains/her-locked.example").has("Replace registrant")
+		clerk.get("/domains/her-locked.example").has("Replace contacts")
 		clerk.get("/domains/her-mill.example").has("Change it back", "on a customer's payment")
 		clerk.get("/domains/her-mill.example/set").submit("Show", "registrant", "husband").has("admin:hoster")
 		s.as(t, "scoped").order("domain/renew", "name", "her-mill.example").has("12.10 EUR", "role for all TLDs")

@@ -23,7 +23,9 @@ func TestStoryErasure(t *testing.T) {
 	eventually(t, "the erasure is done", func() bool {
 		return !strings.Contains(support.get("/erasures").has("All personal data").Text, "Under way")
 	})
-	support.get("/contacts/leaving/disclose").submit("Put on record", "reason", "a check").has("[erased]")
+	support.get("/contacts/leaving/disclose").submit("Put on record", "reason", "a check").has("Its personal data have been erased").
+		lacks("Show it", "Erase personal data")
+	support.get("/erasures").has("leaving").lacks("-EXAMPLE")
 	pages := []string{"/contacts/leaving", "/domains/meadow.example", "/audit?object=leaving", "/audit?object=meadow.example", "/search?q=ida"}
 	for person, from := range map[string][]string{"support": pages, "manager-a": {"/registrars/registrar-a/messages"}} {
 		for _, v := range crawl(t, s.as(t, person), person, from...) {

@@ -59,7 +59,7 @@ func TestStoryTwoPeopleEditAtOnce(t *testing.T) {
 	b.click("Take out of the DNS")
 	b.fill("Why", "Phishing, reported by the bank")
 	b.picture("change")
-	s.as(t, "operator").get("/domains/orchard.example/lock?preview=1").submit("Lock", "reason", "contract").is(http.StatusOK)
+	s.as(t, "operator").get("/domains/orchard.example/lock?preview=1").submit("Put", "reason", "contract").is(http.StatusOK)
 	b.click("Take")
 	b.has("Not changed: operator changed orchard.example")
 	b.click("Take")

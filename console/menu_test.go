@@ -24,13 +24,13 @@ func TestStoryMenuFoldsWhatIsNotUsed(t *testing.T) {
 		shown, _, _ := strings.Cut(s.as(t, "operator").get("/domains").Body, "<summary>More")
 		return strings.Contains(shown, `href="`+path+`"`)
 	}
-	s.epp(t, "registrar-a", "create", "contact", "leaver", "--name", "Former Holder", "--city", "Ghent", "--cc", "BE", "--email", "holder@mail.invalid")
-	s.epp(t, "registrar-a", "create", "contact", "doubted", "--name", "Present Holder", "--city", "Ghent", "--cc", "BE", "--email", "present@mail.invalid")
-	s.epp(t, "registrar-a", "create", "domain", "doubted.example", "--registrant", "doubted")
+	for _, path := range []string{"/abuse", "/verification", "/data-requests", "/erasures"} {
+		if !isShown(path) {
+			t.Errorf("%s is folded, although its first use does not announce itself", path)
+		}
+	}
 	for path, use := range map[string][]string{
-		"/verification": {"contact", "request-verification", "doubted", "--reason", "a complaint"},
-		"/tokens":       {"token", "create", "--tld", "example", "--discount", "50"},
-		"/erasures":     {"contact", "erase", "leaver", "--reason", "asked", "--yes"},
+		"/tokens": {"token", "create", "--tld", "example", "--discount", "50"},
 	} {
 		if isShown(path) {
 			t.Errorf("%s is shown before it is used", path)

@@ -15,12 +15,13 @@ func TestStoryFilteredNamesAreChangedAndThatIsUndone(t *testing.T) {
 	s.delegate(t, "many-1.example", "many-2.example")
 	c := s.as(t, "support")
 	c.get("/domains/delete?filter=typo%3Dmany&preview=1").has("no filter of the list")
-	c.get("/domains?q=many-").submit("Take all that match").submit("Show what", "ns", "ns.wrong.invalid").has("ns1.hoster.invalid").lacks("meadow").
+	c.get("/domains?q=many-").submit("Change", "filter", "q=many-").has("Begins with “many-”").submit("Show what", "ns", "ns.wrong.invalid").has("ns1.hoster.invalid").lacks("meadow").
 		submit("Change 2 names", "reason", "mistake").has("Changed 2 of 2 names")
 	s.askSecondFor(t, "'names'")
-	c.get("/plans").follow("Plan 1").follow("Reverse this plan").has("New: the actor created it").submit("Undo the changes of 2 objects", "reason", "wrong list")
+	c.get("/plans").follow("Plan 1").has("Name servers: ns1.hoster.invalid → ns.wrong.invalid").follow("Undo this plan").
+		has("It was created by these changes").lacks("stolen").submit("Undo the changes of 2 names", "reason", "wrong list")
 	proposal := s.as(t, "operator").get("/approvals/1").has("Undo the changes of plan:1")
-	proposal.follow("plan 2").has("Draft: 2 to change", "ns.wrong.invalid -> ns1.hoster.invalid")
+	proposal.follow("plan 2").has("Draft: 2 to change", "ns.wrong.invalid → ns1.hoster.invalid")
 	if list := s.run(t, "approval", "list"); !strings.Contains(list, "plan 2: undo the changes of plan:1 since 2") {
 		t.Errorf("the proposal is listed as %s", list)
 	}

@@ -31,7 +31,7 @@ func TestStoryTasksOfTheSupportAgent(t *testing.T) {
 		b.enter("Why", "Complaint received")
 		b.has("UDRP D2028-0113 is open")
 	})
-	about("dark.example", "lift a lock", 3, func() { b.click("Lift the lock"); b.enter("Why", "Cleaned up"); b.has("No locks.") })
+	about("dark.example", "lift a lock", 3, func() { b.click("Put back into the DNS"); b.enter("Why", "Cleaned up"); b.has("No locks.") })
 	about("meadow.example", "see it as of a date", 3, func() { b.fill("at", "2027-06-01"); b.click("Show"); b.has("how it was on 1 Jun 2027") })
 	about("meadow.example", "show a holder's data", 3, func() { b.click("Show it"); b.enter("Why", "For the panel"); b.has("Jane Doe") })
 	b.shoot("contact")

@@ -55,7 +55,7 @@ func TestRecordsOfOthersAreNotThere(t *testing.T) {
 		}
 		c.get("/audit.csv").has("meadow.example")
 	}
-	s.as(t, "scoped").get("/domains/hold").submit("Show what", "names", "secret-b.test").has("There is no such name").lacks("Hold 1")
+	s.as(t, "scoped").get("/domains/hold").submit("Show what", "names", "secret-b.test").has("There is no such name").lacks("Take 1")
 	s.as(t, "billing-a").get("/domains").is(403)
 }
 
@@ -107,7 +107,7 @@ func TestSecretCaseStaysWithStaff(t *testing.T) {
 	c.get("/domains/seized.example").follow("Lock for a case").submit("Lock", "id", "4 O 17/27", "type", "court", "secret", "true", "review", "2027-03-01", "reason", "sealed order").
 		has("Court order 4 O 17/27 is open").follow("Write a note").submit("Keep", "text", "sealed note").has("sealed note")
 	file := c.get("/cases").has("Overdue since 1 Mar 2027").follow("4 O 17/27").follow("Take an action").submit("Show what", "measure", "hold").
-		submit("Hold 1 name", "reason", "sealed again").has("Locked, out of the DNS")
+		has("web sites and mail stop").lacks("Price class").submit("Take 1 name out of the DNS", "reason", "sealed again").has("Locked, out of the DNS")
 	for _, address := range []string{"/domains/seized.example", "/domains/seized.example/extract", "/audit?object=seized.example", "/audit.csv", "/search?q=4", "/cases"} {
 		s.as(t, "manager-a").get(address).lacks("17/27", "sealed", "Court", "in a case", "its case")
 	}
@@ -124,8 +124,9 @@ func TestDecisionsOfStaff(t *testing.T) {
 	p := s.as(t, "scoped").get("/domains/decided.example").follow("Replace").submit("Show what", "ns", "ns.court.invalid", "ds", "1 2").is(422).
 		submit("Show what", "ds", someDS).submit("Change decided", "reason", "order").has("− ns1.hoster.invalid", "+ ns.court.invalid", "12345 ECDSA P-256")
 	p = p.follow("Undo it").submit("Change decided", "reason", "appeal").has("− ns.court.invalid").lacks("ECDSA P-256")
-	p = p.follow("Put under registry lock").submit("Lock", "reason", "contract").follow("Lift the registry lock").submit("Lift", "reason", "call").has("The registry lock comes back.")
-	p = p.follow("Give to another").submit("Show what", "to", "registrar-b").submit("Transfer", "reason", "panel").has("Give it back")
+	p = p.follow("Put under registry lock").submit("Put", "reason", "contract").follow("Lift the registry lock").submit("Show what").
+		submit("Lift", "reason", "call").has("The registry lock comes back.")
+	p = p.follow("Transfer to another").submit("Show what", "to", "registrar-b").submit("Transfer", "reason", "panel").has("Give it back")
 	s.as(t, "manager-a").get("/domains/decided.example").is(404)
 	s.as(t, "manager-b").get("/domains/decided.example").has("Came to").lacks("ns.court.invalid", "registrar-a", "appeal")
 	p.follow("Delete").submit("Show what").has("nobody can restore it").submit("Delete decided", "reason", "error").is(200)
