@@ -174,20 +174,13 @@ func (req *request) showCreditNote(p *plan, book *fsmpb.BillingBook) error {
 			return err
 		}
 		total := formatMoney(note.Gross().Neg(), note.Currency)
-		buyer := string(note.Registrar)
 		if customer != 0 {
-			buyer = fmt.Sprint("customer ", customer)
 			p.Notes = []string{"The customer is mailed the credit note. What they have paid for it is then to be paid back."}
 			p.Next = customerAddress(customer)
 		}
 		p.Button = "Issue a credit note for " + total
 		p.Done = "Issued a credit note for " + total + "."
-		p.Rows = []difference{
-			{Subject: "Credit note to " + buyer + " for " + note.Corrects, After: book.GetText()},
-			{Subject: "Without tax", After: formatMoney(note.Net.Neg(), note.Currency)},
-			{Subject: "Tax", After: formatMoney(note.TaxAmount.Neg(), note.Currency)},
-			{Subject: "Total", After: total},
-		}
+		p.Rows = creditNoteRows(note, customer, book.GetText())
 		return nil
 	})
 }
@@ -200,7 +193,7 @@ func bookingPlan(book *fsmpb.BillingBook, subject string, line []string) (*plan,
 	}
 	return &plan{
 		Button: "Book " + amount, Done: "Booked " + amount + ".", Dangerous: true, NoReason: true, Commands: []*fsmpb.Command{command},
-		Rows: []difference{{Subject: subject, After: amount + ": " + book.GetText()}}, Lines: []string{commandLine(append(line, "--reason", book.GetText())...)},
+		Rows: bookingRows(book, subject), Lines: []string{commandLine(append(line, "--reason", book.GetText())...)},
 	}, fsm.Lookup(command).Validate()
 }
 
@@ -221,7 +214,6 @@ func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 				if account := store.RegistrarAccount(r.ID); !found || (row.From != account && row.To != account) || !row.IsReversible() {
 					return invalid("row", "The account has no payment, fee or credit with this number")
 				}
-				what, _ := ledgerKindNames(row.Kind)
 				book := &fsmpb.BillingBook{
 					Registrar: string(r.ID), Kind: billing.BookReversal, Undoes: number, AmountMinor: row.Amount.Minor(), Currency: row.Currency, Text: req.value("text"),
 				}
@@ -236,12 +228,11 @@ func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 				}
 				book.DiffersFromRow = differsFrom
 				line = append(line, more...)
-				p, err = bookingPlan(book, "Reversal of the "+strings.ToLower(what)+" of "+req.zone.minute(row.At), line)
+				p, err = bookingPlan(book, reversalText(req.zone, tx, row), line)
 				amount := formatMoney(row.Amount, row.Currency)
 				p.Button = "Take back " + amount
 				p.Done = "Took back " + amount + "."
 				if request, found := tx.PaymentRequest(row.Request); found && request.CustomerNumber != 0 {
-					p.Rows[0].Subject += " for " + request.Reference
 					p.Notes = []string{"What the money has bought stays. The customer owes it until you book the right amount."}
 					p.Next = customerAddress(request.CustomerNumber)
 				}

@@ -33,15 +33,12 @@ func accountDeposit(req *request, r *registry.Registrar) (*change, error) {
 			}
 			amount := signedAmount(money.Of(minor), r.Currency) + " " + r.Currency
 			update := &fsmpb.RegistrarUpdate{DepositMinor: &minor, DepositReference: req.value("reference"), AccountCurrency: otherCurrency(r)}
-			rows := []difference{{Subject: "Payment", After: amount}}
 			flags := currencyFlags(r, "--deposit="+registry.FormatAmount(minor, r.Currency))
 			if reference := update.GetDepositReference(); reference != "" {
-				rows = append(rows, difference{Subject: "Reference", After: reference})
 				flags = append(flags, "--reference", reference)
 			}
 			if day := req.value("booked-on"); day != "" {
 				update.DepositBookedOn = day
-				rows = append(rows, difference{Subject: "Booking day", After: day})
 				flags = append(flags, "--booked-on", day)
 			}
 			differsFrom, more, err := req.differsFrom()
@@ -50,7 +47,7 @@ func accountDeposit(req *request, r *registry.Registrar) (*change, error) {
 			}
 			update.DepositDiffersFromRow = differsFrom
 			flags = append(flags, more...)
-			p := registrarPlan(r, update, "Book "+amount, "Booked "+amount+".", rows, flags...)
+			p := registrarPlan(r, update, "Book "+amount, "Booked "+amount+".", depositRows(update, r.Currency), flags...)
 			p.Dangerous = true
 			// The balance is a note and not one of the plan's rows. As a row, any registration
 			// between preview and confirmation would cause a conflict.

@@ -121,11 +121,9 @@ func (req *request) planAPIToken() (*plan, error) {
 	if create.GetReadOnly() {
 		line = append(line, "--read-only")
 	}
-	after := fmt.Sprintf("May %s for %s, from %s", apiTokenRights(create.GetReadOnly()),
-		counted(days, "day", "days"), cmp.Or(strings.Join(create.GetNetworks(), ", "), "anywhere"))
 	return &plan{
 		Button: "Create the token", Dangerous: true, Lines: []string{commandLine(line...)},
-		Rows: []difference{{Subject: "Token of " + create.GetName(), After: after}},
+		Rows: apiTokenRows(create),
 		Do: func() (*outcome, error) {
 			token, sum := registry.FormatAPIToken(registry.RegistrarID(create.GetRegistrar()), create.GetName(), [registry.LoginSecretOctets]byte(newLoginSecret()))
 			create.TokenSha256 = sum

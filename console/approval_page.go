@@ -10,12 +10,12 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"cadastre/admin/plans"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -23,10 +23,17 @@ import (
 // proposalView is a proposal with its current state, as the viewer may see it.
 type proposalView struct {
 	*registry.Proposal
-	reason, obstacle        string
-	body                    proto.Message
-	title, state, subject   string
-	effects                 []difference
+	reason, obstacle string
+	body             proto.Message
+	title, state     string
+	object           link
+	effects          []difference
+	// counts sums up a list of which effects has only the first rows.
+	counts   string
+	warnings []string
+	// waits is set if the change is neither made nor given up. before heads the column of the values that it replaces, if they are known.
+	waits                   bool
+	before                  string
 	isUndecided, isOutdated bool
 	isBeingMade, mayDecide  bool
 	// agreed lists the people who have approved so far, where a TLD requires several.
@@ -49,26 +56,55 @@ func (req *request) readProposal() (*proposalView, error) {
 			isUndecided: v.IsUndecided(seen), isOutdated: fsm.Rules().IsOutdated(tx, p),
 			isBeingMade: core.IsExecuting(tx, p), mayDecide: fsm.Rules().MayDecide(tx, req.Name, p), obstacle: core.Obstacle(tx, p),
 		}
-		if view.isUndecided && p.State == registry.ProposalWaits {
-			view.effects = commandEffects(req.zone, tx, v, body)
-		} else { // Today's state is not the state that the proposal was to change, so no comparison is shown.
-			view.effects = fieldDifferences(req.zone, nil, body)
-		}
-		for _, name := range history.ProposedSecrets(p) {
-			view.effects = append(view.effects, difference{Subject: secretText(name), After: "Set; the value is not shown"})
-		}
-		if kind := fsm.Rules().Describe(verb).Kind; slices.Contains(auditedKinds, kind) {
-			view.subject = objectAddress(kind, subjectIn(body))
-		}
-		if start, isPlan := body.(*fsmpb.PlanStart); isPlan {
-			view.subject = planURL(start.GetPlan())
-			view.effects = []difference{{Subject: counted(int(start.GetObjects()), "object", "objects"), After: upperFirst(plans.ActionText(start.GetAction()))}}
-		}
+		view.object, view.waits = objectOfProposal(p, verb, body), view.isUndecided && p.State == registry.ProposalWaits
+		view.describeEffects(req.zone, tx, v)
 		if d, found := tx.Domain(registry.DomainName(subjectIn(body))); found && d.Pending != nil && d.Pending.Proposal == number {
 			view.agreed = d.Pending.ApprovedBy
 		}
 		return nil
 	})
+}
+
+func (p *proposalView) describeEffects(tz timeZone, tx *store.ReadTx, v *visible.View) {
+	if p.waits {
+		p.before, p.warnings = "Now", commandWarnings(tx, p.body)
+	}
+	var seen *registry.TLD
+	put, isPolicy := p.body.(*fsmpb.TLDPut)
+	if isPolicy {
+		seen = policyBefore(tx, p.Proposal)
+	}
+	switch labels := labelChangeOf(tx, p.body); {
+	case seen != nil && (!p.waits || p.isOutdated): // a policy is sent whole, and only the one that it was made from shows what its author changed
+		p.before, p.effects = "Then", policyRows(tz, seen, proposedPolicy(seen, put), p.At)
+	case labels != nil && p.waits:
+		p.effects, _, p.counts = labels.compare(tx)
+	default:
+		p.effects = p.rowsOf(tz, tx, v, p.body)
+	}
+	for _, name := range history.ProposedSecrets(p.Proposal) {
+		p.effects = append(p.effects, difference{Subject: secretText(name), After: "Set; the value is not shown"})
+	}
+	if p.waits && addsHold(p.body) {
+		p.warnings = append(p.warnings, holdWarning)
+	}
+	parts, _ := core.LaterParts(tx, p.Proposal)
+	if p.State != registry.ProposalApproved && slices.ContainsFunc(parts, func(part *registry.Proposal) bool { return part.State == registry.ProposalApproved }) {
+		p.warnings = append(p.warnings, "An approval was broken off, so a part of this list is in force.")
+	}
+}
+
+// readWholeProposal is readProposal with the rows that take further calls.
+func (req *request) readWholeProposal() (*proposalView, error) {
+	p, err := req.readProposal()
+	if start, isPlan := p.body.(*fsmpb.PlanStart); err == nil && isPlan && p.waits {
+		p.addPlanRows(req, start)
+	}
+	return p, err
+}
+
+func (p *proposalView) crumbs() []link {
+	return append(approvalCrumbs(), link{Text: fmt.Sprint("Proposal ", p.Number), URL: proposalAddress(p.Number)})
 }
 
 func secretText(field string) string {
@@ -109,6 +145,12 @@ func (p *proposalView) resubmitURL() string {
 	form := ""
 	query := url.Values{"reason": {p.reason}, "preview": {"1"}}
 	switch c := p.body.(type) {
+	case *fsmpb.TLDPut:
+		if p.before == "" || p.Seen == core.NoObject {
+			return "/tlds/-/new"
+		}
+		form = "/again"
+		query.Set("proposal", fmt.Sprint(p.Number))
 	case *fsmpb.DomainServerTransfer:
 		form = "/transfer"
 		query["to"] = []string{c.GetTo()}
@@ -133,25 +175,22 @@ func (p *proposalView) resubmitURL() string {
 		if c.PriceClass != nil {
 			query.Set("price-class", c.GetPriceClass())
 		}
-	case interface {
-		GetAddStatuses() []string
-		GetRemoveStatuses() []string
-	}:
+	case lockChanges:
 		form = "/status"
 		query["add"] = c.GetAddStatuses()
 		query["remove"] = c.GetRemoveStatuses()
 	default:
-		return p.subject
+		return p.object.URL
 	}
-	return addressWith(p.subject+form, query)
+	return addressWith(p.object.URL+form, query)
 }
 
 func showProposal(req *request) error {
-	p, err := req.readProposal()
+	p, err := req.readWholeProposal()
 	if err != nil {
 		return err
 	}
-	h := head{Title: p.title, Crumbs: []link{{Text: "Approvals", URL: "/approvals"}}, Subtitle: p.state + ". " + p.blockingReason(req, true)}
+	h := head{Title: p.title, Crumbs: approvalCrumbs(), Subtitle: p.state + ". " + p.blockingReason(req, true)}
 	if p.blockingReason(req, true) == "" {
 		h.Actions = append(h.Actions, link{Text: "Approve", URL: proposalAddress(p.Number) + "/approve", Main: true})
 	}
@@ -159,15 +198,15 @@ func showProposal(req *request) error {
 		h.Actions = append(h.Actions, link{Text: p.refusing(req), URL: proposalAddress(p.Number) + "/refuse"})
 	}
 	cameToNothing := p.State != registry.ProposalApproved && p.State != registry.ProposalRefused && (p.isOutdated || !p.isUndecided)
-	if cameToNothing && p.subject != "" && p.Group != registry.ApproveRegistration {
+	if cameToNothing && p.object.URL != "" && p.Method == "" && p.Group != registry.ApproveRegistration {
 		h.Actions = append(h.Actions, link{Text: "Propose again", URL: p.resubmitURL()})
 	}
 	attrs := []recordAttribute{
 		textAttribute("Proposed", req.zone.minute(p.At)+" by "+p.Author),
 		textAttribute("Why", cmp.Or(p.reason, "not said")), textAttribute("Rule", ruleText(p.Group)),
 	}
-	if p.subject != "" {
-		attrs = append(attrs, recordAttribute{Label: "Record", Value: phrase{req.allowedLink(subjectIn(p.body), p.subject)}})
+	if p.object.URL != "" && req.hasPageOf(p) {
+		attrs = append(attrs, recordAttribute{Label: "Record", Value: phrase{req.allowedLink(p.object.Text, p.object.URL)}})
 	}
 	if len(p.agreed) > 0 {
 		attrs = append(attrs, textAttribute("Agreed so far", strings.Join(p.agreed, ", ")))
@@ -175,33 +214,56 @@ func showProposal(req *request) error {
 	if p.DecidedBy != "" {
 		attrs = append(attrs, textAttribute("Decided", req.zone.minute(p.DecidedAt)+" by "+p.DecidedBy))
 	}
-	effects := table{Label: "Before and after", Columns: []column{{Label: "What"}, {}, {Label: "Proposed"}}}
-	if p.isUndecided && p.State == registry.ProposalWaits {
-		effects.Columns[1].Label = "Now"
-	}
-	for _, d := range p.effects {
-		effects.Rows = append(effects.Rows, row{Cells: []cell{{Text: d.Subject}, valueCell(d.Before), valueCell(d.After)}})
-	}
-	return req.render("sections.html", h,
-		[]recordSection{{Title: fmt.Sprint("Proposal ", p.Number), Attributes: attrs}, {Title: "What it changes", Tables: []table{effects}}})
+	return req.render("proposal.html", h, struct {
+		Warnings []string
+		Sections []recordSection
+	}{p.warnings, []recordSection{{Title: fmt.Sprint("Proposal ", p.Number), Attributes: attrs}, p.effectsSection()}})
 }
 
-// ruleText returns the reason why a proposal waits.
-func ruleText(group registry.ApprovalGroup) string {
-	if group == registry.ApproveRegistration {
-		return "The TLD's policy, or the registrar's limit, requires manual review"
+// hasPageOf reports whether the link to the proposal's object leads somewhere. A registrar's person
+// whom it adds, or has removed, has no page.
+func (req *request) hasPageOf(p *proposalView) (found bool) {
+	person, isPerson := p.body.(interface {
+		GetName() string
+		GetRegistrar() string
+	})
+	if !isPerson || person.GetRegistrar() == "" || !strings.HasPrefix(p.object.URL, "/people/") {
+		return true
 	}
-	return "A second person approves " + cmp.Or(map[registry.ApprovalGroup]string{
-		registry.ApproveUnlock: "lifting a lock", registry.ApproveHold: "taking a name out of the DNS", registry.ApproveNames: "decisions about names",
-		registry.ApproveTLD: "changes of a policy", registry.ApproveLists: "long lists of names", registry.ApproveMoney: "large amounts",
-		registry.ApprovePeople: "changes of people and of these rules, and under any rule invitations of staff",
-		registry.ApproveKeys:   "work on keys", registry.ApproveNodes: "work on nodes and certificates",
-	}[group], group.String())
+	err := req.view(func(tx *store.ReadTx) error {
+		_, found = tx.Person(registry.RegistrarID(person.GetRegistrar()), person.GetName())
+		return nil
+	})
+	return err == nil && found
 }
+
+func (p *proposalView) effectsSection() recordSection {
+	section := recordSection{Title: "What it changes"}
+	effects := table{Label: "Before and after", Columns: []column{{Label: "What"}, {Label: p.before}, {Label: "Proposed"}}}
+	for _, d := range p.effects {
+		effects.Rows = append(effects.Rows, row{Cells: effectCells(d)})
+	}
+	if len(effects.Rows) > 0 {
+		section.Tables = []table{effects}
+	}
+	if p.counts != "" {
+		section.Text = phrase{{Text: p.counts}}
+	}
+	if names := listLength(p.body); names > 0 {
+		section.Aside = link{Text: "The whole list of " + counted(names, "name", "names"), URL: proposalAddress(p.Number) + "/names"}
+	}
+	return section
+}
+
+// shortValueBytes is the length up to which a value stays in one piece beside a long one.
+const shortValueBytes = 12
 
 func valueCell(text string) cell {
 	if text == "" {
 		return cell{Text: "none", Class: "soft", Blank: true}
+	}
+	if len(text) <= shortValueBytes {
+		return cell{Text: text, Class: "nw"}
 	}
 	return cell{Text: text, Class: "brk"}
 }
@@ -215,7 +277,7 @@ func (p *proposalView) refusing(req *request) string {
 
 func decidingProposal(approves bool) func(*request) (*change, error) {
 	return func(req *request) (*change, error) {
-		p, err := req.readProposal()
+		p, err := req.readWholeProposal()
 		if err != nil {
 			return nil, err
 		}
@@ -228,8 +290,11 @@ func decidingProposal(approves bool) func(*request) (*change, error) {
 				Rows:   []difference{{Subject: p.title, Before: "Proposed", After: "Refused"}}, Lines: []string{req.reasoned("approval", "refuse", number)},
 			}
 		}
-		if approves && addsHold(p.body) {
-			decision.Warnings = []string{holdWarning}
+		if approves {
+			decision.Warnings = p.warnings
+		}
+		if approves && p.counts != "" {
+			decision.Notes = []string{p.counts}
 		}
 		var fields []field
 		if p.IsUnsettled() {
@@ -247,7 +312,7 @@ func decidingProposal(approves bool) func(*request) (*change, error) {
 		return &change{
 			Head: head{
 				Title: p.title, Subtitle: p.Author + " proposed it: " + cmp.Or(p.reason, "no reason given"),
-				Crumbs: []link{{Text: "Approvals", URL: "/approvals"}, {Text: "Proposal " + number, URL: address}},
+				Crumbs: p.crumbs(),
 			},
 			Back: address, Fields: fields,
 			Plan: func() (*plan, error) {

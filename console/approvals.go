@@ -21,7 +21,7 @@ import (
 )
 
 // maxCountedProposals is the maximum number of undecided proposals that are read for the count in
-// the menu and for the page of a record.
+// the menu and for the notices of a page.
 const maxCountedProposals = 200
 
 func approvalRoutes() []route {
@@ -29,11 +29,16 @@ func approvalRoutes() []route {
 	deciders := calls.AccessTo(clusterpb.Admin_DecideProposal_FullMethodName)
 	return []route{
 		{Path: "/approvals", Access: readers, List: listProposals},
+		{Path: approvalRulesPath, Access: readers, Page: showApprovalRules},
+		{Path: approvalRulesPath + "/change", Access: calls.AccessToSend(&fsmpb.ApprovalRules{}), Change: changeApprovalRules},
 		{Path: "/approvals/{number}", Access: readers, Page: showProposal},
+		{Path: "/approvals/{number}/names", Access: readers, List: listProposedNames},
 		{Path: "/approvals/{number}/approve", Access: deciders, Change: decidingProposal(true)},
 		{Path: "/approvals/{number}/refuse", Access: deciders, Change: decidingProposal(false)},
 	}
 }
+
+func approvalCrumbs() []link { return []link{{Text: "Approvals", URL: "/approvals"}} }
 
 func proposalAddress(number uint64) string { return pathTo("approvals", fmt.Sprint(number)) }
 
@@ -62,29 +67,14 @@ func (req *request) countQueues(tx *store.ReadTx, limit int) map[string]int {
 	return counts
 }
 
-// waitingProposals describes the undecided proposals that concern the record, so that nobody
-// proposes the same again or invalidates them by a change.
-func (p *recordPage) waitingProposals() (text phrase) {
-	if !p.v.isStaff() {
-		return nil
-	}
-	for proposal := range p.view().OldestUndecided(maxCountedProposals) {
-		if core.Concerns(proposal.Proposal, p.r.ROID) && proposal.State != registry.ProposalDisputed && !fsm.Rules().IsOutdated(p.tx, proposal.Proposal) {
-			text = append(text, link{Text: " "},
-				link{Text: fmt.Sprint("Proposal ", proposal.Number), URL: proposalAddress(proposal.Number)}, link{Text: " waits for a second person."})
-		}
-	}
-	return text
-}
-
 func countProposals(req *request, tx *store.ReadTx) int {
 	return req.countQueues(tx, maxCountedProposals)[""]
 }
 
 func listProposals(req *request) (*list, error) {
 	l := &list{
-		Head:        head{Title: "Approvals", Subtitle: "Nothing waits for you"},
-		NewestFirst: req.value("show") == "decided", Empty: "Commands that need two-person approval appear here.",
+		Head:        head{Title: "Approvals", Subtitle: "Nothing waits for you", Actions: []link{{Text: "Rules", URL: approvalRulesPath}}},
+		NewestFirst: req.value("show") == "decided", Empty: "Changes that need a second person appear here.",
 		Filters: []field{{Name: "q", Label: "Person or object"}, {Name: "show", Kind: fieldHidden}},
 		Columns: []column{
 			{Name: "number", Label: "No."}, {Name: "deed", Label: "What"},

@@ -65,12 +65,17 @@ func (req *request) addJoin(v *visible.View, p *plan, from, into uint64) error {
 	if err := fsm.Lookup(join).Validate(); err != nil {
 		return err
 	}
-	before, errFrom := v.CustomerToJoin(from)
-	after, errInto := v.CustomerToJoin(into)
-	p.Rows = append(p.Rows, difference{Subject: fmt.Sprintf("Join %d with %d", from, into), Before: before, After: after})
+	row, err := joinRow(v, join.GetCustomerJoin())
+	p.Rows = append(p.Rows, row)
 	p.Commands = append(p.Commands, join)
 	p.Lines = append(p.Lines, req.reasoned("billing", "join", fmt.Sprint(from), fmt.Sprint(into)))
-	return cmp.Or(errFrom, errInto)
+	return err
+}
+
+func joinRow(v *visible.View, c *fsmpb.CustomerJoin) (difference, error) {
+	before, errFrom := v.CustomerToJoin(c.GetFrom())
+	after, errInto := v.CustomerToJoin(c.GetInto())
+	return difference{Subject: fmt.Sprintf("Join %d with %d", c.GetFrom(), c.GetInto()), Before: before, After: after}, cmp.Or(errFrom, errInto)
 }
 
 func (req *request) planJoin() (*plan, error) {

@@ -1,19 +1,18 @@
 package console
 
 import (
-	"cmp"
-	"encoding/hex"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"cadastre/admin/plans"
 	"cadastre/epp/orders"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
 	"cadastre/query/history"
 	"cadastre/query/visible"
 	"cadastre/registry"
@@ -21,22 +20,35 @@ import (
 	"cadastre/store"
 )
 
-// withEffects sets a plan's rows to the effects of its command, so that the author sees the same
-// rows as an approver will.
+// withEffects sets a plan's rows to the effects of its command, and adds its warnings, so that the
+// author sees the same as an approver will.
 func (req *request) withEffects(body proto.Message, p *plan) (*plan, error) {
 	return p, req.view(func(tx *store.ReadTx) error {
 		p.Rows = commandEffects(req.zone, tx, req.visibleIn(tx), body)
+		p.Warnings = append(p.Warnings, commandWarnings(tx, body)...)
 		return nil
 	})
 }
 
-// commandEffects returns the preview rows of a command or call, by comparing it with the state. For
-// a message type that it does not know, it shows every field.
+// lockChanges is a command that sets and removes server statuses.
+type lockChanges interface {
+	GetAddStatuses() []string
+	GetRemoveStatuses() []string
+}
+
+// commandEffects returns the preview rows of a command or call, by comparing it with the state.
+// Where there is nothing to compare it with, it returns commandValues.
 func commandEffects(tz timeZone, tx *store.ReadTx, v *visible.View, body proto.Message) []difference {
+	if labels := labelChangeOf(tx, body); labels != nil {
+		rows, _, _ := labels.compare(tx)
+		return rows
+	}
 	switch c := body.(type) {
 	case *fsmpb.DomainServerUpdate:
 		d, _ := tx.Domain(registry.DomainName(c.GetName()))
 		return lockDifferences(d, c.GetAddStatuses(), c.GetRemoveStatuses())
+	case *fsmpb.HostServerUpdate, *fsmpb.ContactServerUpdate, *fsmpb.OrgServerUpdate:
+		return lockDifferences(nil, c.(lockChanges).GetAddStatuses(), c.(lockChanges).GetRemoveStatuses())
 	case *fsmpb.DomainServerTransfer, *fsmpb.DomainServerDelete, *fsmpb.DomainServerSet, *fsmpb.DomainLock, *fsmpb.DomainUnlock,
 		*fsmpb.DomainServerRestore, *fsmpb.DomainServerRenew:
 		if d, found := tx.Domain(registry.DomainName(subjectIn(body))); found {
@@ -46,6 +58,10 @@ func commandEffects(tz timeZone, tx *store.ReadTx, v *visible.View, body proto.M
 		if file, found := v.Case(subjectIn(body)); found {
 			return effectsOnCase(tz, file, body)
 		}
+	case *fsmpb.CaseOpen:
+		if file, found := v.Case(c.GetId()); found {
+			return rowsOfNames(c.GetNames(), func(name string) difference { return joiningCase(tz, tx, file, registry.DomainName(name)) })
+		}
 	case *fsmpb.CaseRelease:
 		if file, found := v.Case(c.GetId()); found {
 			return effectsOfRelease(tz, v, file, c)
@@ -54,17 +70,105 @@ func commandEffects(tz timeZone, tx *store.ReadTx, v *visible.View, body proto.M
 		if rows := bankEffects(tx, v, body); rows != nil {
 			return rows
 		}
-	case *fsmpb.TLDPut:
-		var before history.Facts
-		next := &registry.TLD{Name: registry.DomainName(c.GetName()), Policy: core.PolicyFromProto(c.GetPolicy())}
-		old, found := tx.TLD(next.Name)
-		policy.FillLeftOut(old, next)
-		if found {
-			before = history.PolicyFacts(&old.Policy)
+	case *fsmpb.BillingBook:
+		if c.GetInvoice() == "" {
+			break
 		}
-		return factDifferences(before, history.PolicyFacts(&next.Policy))
+		if note, customer, err := v.CreditNoteOf(c); err == nil {
+			return creditNoteRows(note, customer, c.GetText())
+		}
+	case *fsmpb.BillingSettings:
+		return settingsEffects(tz, tx, c)
+	case *fsmpb.CustomerJoin:
+		if row, err := joinRow(v, c); err == nil {
+			return []difference{row}
+		}
+	case *fsmpb.RegistrarUpdate:
+		return registrarEffects(tz, tx, c)
+	case *fsmpb.RetentionSet:
+		return retentionRows(privacy.RetentionToProto(tx.Retention()), c)
+	case *fsmpb.TLDPut:
+		old, _ := tx.TLD(registry.DomainName(c.GetName()))
+		return policyRows(tz, old, proposedPolicy(old, c), tx.Now())
+	case *fsmpb.PersonSet:
+		return personRows(presentPerson(tx, c.GetRegistrar(), c.GetName()), c)
+	case *fsmpb.PersonRemove:
+		return personDifferences(presentPerson(tx, c.GetRegistrar(), c.GetName()), &registry.Person{})
+	case *fsmpb.ApprovalRules:
+		return ruleChanges(new(tx.ApprovalRules()), rulesIn(c))
 	}
-	return fieldDifferences(tz, presentFields(tx, body), body)
+	return commandValues(tz, tx, body)
+}
+
+// commandValues returns rows with the values of a command or call itself, which have no Before.
+func commandValues(tz timeZone, tx *store.ReadTx, body proto.Message) (rows []difference) {
+	if labels := labelChangeOf(tx, body); labels != nil {
+		return labels.values()
+	}
+	switch c := body.(type) {
+	case *fsmpb.DomainServerUpdate, *fsmpb.HostServerUpdate, *fsmpb.ContactServerUpdate, *fsmpb.OrgServerUpdate:
+		for _, d := range lockDifferences(nil, c.(lockChanges).GetAddStatuses(), c.(lockChanges).GetRemoveStatuses()) {
+			rows = append(rows, difference{Subject: d.Subject, After: d.After})
+		}
+	case *fsmpb.DomainServerSet:
+		rows = effectsOnDomain(tz, tx, &registry.Domain{}, c)
+	case *fsmpb.CaseOpen:
+		rows = rowsOfNames(c.GetNames(), func(name string) difference { return difference{Subject: name, After: "In the case"} })
+	case *fsmpb.CaseRelease:
+		rows = rowsOfNames(c.GetNames(), func(name string) difference { return difference{Subject: name, After: "Free of the case"} })
+	case *fsmpb.RegistrarUpdate:
+		rows = registrarValues(tz, tx, c)
+	case *fsmpb.RetentionSet:
+		rows = retentionRows(nil, c)
+	case *fsmpb.BillingBook:
+		rows = bookingValues(tz, tx, c)
+	case *fsmpb.APITokenCreate:
+		rows = apiTokenRows(c)
+	case *fsmpb.TLDPut:
+		rows = policyRows(tz, nil, proposedPolicy(nil, c), tx.Now())
+	case *fsmpb.PersonSet:
+		rows = personRows(&registry.Person{}, c)
+	case *fsmpb.ApprovalRules:
+		rows = ruleValues(rulesIn(c))
+	case *fsmpb.PlanStart:
+		rows = []difference{{Subject: counted(c.GetObjects(), "object", "objects"), After: upperFirst(plans.ActionText(c.GetAction()))}}
+	}
+	if len(rows) == 0 {
+		return fieldWriter{zone: tz}.values(body)
+	}
+	return rows
+}
+
+// rowsOfNames returns a row for each of the first names of a list.
+func rowsOfNames(names []string, rowOf func(name string) difference) (rows []difference) {
+	for _, name := range names[:min(len(names), maxBulkNames)] {
+		rows = append(rows, rowOf(name))
+	}
+	return withRest(rows, len(names))
+}
+
+// commandWarnings returns the harm that a command would do in the present state.
+func commandWarnings(tx *store.ReadTx, body proto.Message) []string {
+	switch c := body.(type) {
+	case *fsmpb.DomainServerDelete:
+		if d, found := tx.Domain(registry.DomainName(c.GetName())); found && (c.GetNow() || isFreedByDeletion(tx, d)) {
+			return []string{plans.FinalDeletionText([]string{c.GetName()})}
+		}
+	case *fsmpb.PersonSet:
+		return personWarnings(tx, c)
+	case *fsmpb.PersonRemove:
+		return lastManagerWarnings(tx, presentPerson(tx, c.GetRegistrar(), c.GetName()), &registry.Person{})
+	case *fsmpb.ApprovalRules:
+		return ruleWarnings(tx, rulesIn(c))
+	}
+	return nil
+}
+
+// isFreedByDeletion reports whether an ordinary deletion leaves no time in which to restore the name.
+func isFreedByDeletion(tx *store.ReadTx, d *registry.Domain) bool {
+	tld, found := tx.TLD(d.TLD)
+	isNew := slices.ContainsFunc(d.RGPPeriods(tx.Now()), func(p registry.RGPPeriod) bool { return p.Status == registry.RGPAddPeriod })
+	return isNew || (found && tld.Policy.RedemptionDays == 0)
 }
 
 // subjectIn returns the name or id of what a command or request is about, "" for nothing.
@@ -92,9 +196,8 @@ func effectsOnDomain(tz timeZone, tx *store.ReadTx, d *registry.Domain, body pro
 			add("Registrant", string(d.Registrant), c.GetRegistrant())
 		}
 	case *fsmpb.DomainServerDelete:
-		isNew := slices.ContainsFunc(d.RGPPeriods(tx.Now()), func(p registry.RGPPeriod) bool { return p.Status == registry.RGPAddPeriod })
 		add("Registration", "Paid until "+tz.day(d.ExpiresAt), "Deleted; its registrar can restore it for a while")
-		if c.GetNow() || isNew {
+		if c.GetNow() || isFreedByDeletion(tx, d) {
 			rows[0].After = "Deleted and free; nobody can restore it"
 		}
 	case *fsmpb.DomainServerRestore:
@@ -109,7 +212,7 @@ func effectsOnDomain(tz timeZone, tx *store.ReadTx, d *registry.Domain, body pro
 		if c.Registrant != nil {
 			add("Registrant", string(d.Registrant), c.GetRegistrant())
 		}
-		if core.GetsNewHolder(tx, d, registry.ContactID(c.GetRegistrant())) {
+		if d.Name != "" && core.GetsNewHolder(tx, d, registry.ContactID(c.GetRegistrant())) {
 			rows = append(rows, replacedContacts(orders.PartsOf(d)[orders.Contacts], c.GetRegistrant())...)
 		}
 		for _, set := range c.GetContacts() {
@@ -150,13 +253,12 @@ func effectsOfRenewal(tz timeZone, tx *store.ReadTx, d *registry.Domain, c *fsmp
 
 func effectsOfRelease(tz timeZone, v *visible.View, c *visible.Case, release *fsmpb.CaseRelease) (rows []difference) {
 	before := caseMeasures(tz, c)
-	for _, name := range release.GetNames() {
-		effect := difference{Subject: name, Before: "In the case. " + before, After: "Free of the case"}
+	rows = rowsOfNames(release.GetNames(), func(name string) difference {
 		if !v.HasCaseName(c, registry.DomainName(name)) {
-			effect = difference{Subject: name, Problem: "It is not in the case"}
+			return difference{Subject: name, Problem: "It is not in the case"}
 		}
-		rows = append(rows, effect)
-	}
+		return difference{Subject: name, Before: "In the case. " + before, After: "Free of the case"}
+	})
 	c.Locks = c.Locks && !release.GetLock()
 	c.Holds = c.Holds && !release.GetHold()
 	if release.GetRedirect() {
@@ -208,95 +310,4 @@ func factDifferences(before, after history.Facts) (rows []difference) {
 		rows = append(rows, difference{Subject: keyText(d.Name), Before: strings.Join(d.Before, "; "), After: strings.Join(d.After, "; ")})
 	}
 	return rows
-}
-
-// accountInUse is the key under which presentFields gives the currency of the amounts. No field has this name.
-const accountInUse = "account in use"
-
-// presentFields returns the current values in the state for the fields of a message, by field name.
-func presentFields(tx *store.ReadTx, body proto.Message) map[string]string {
-	present := map[string]string{}
-	switch c := body.(type) {
-	case *fsmpb.PersonSet:
-		if p, found := tx.Person(registry.RegistrarID(c.GetRegistrar()), c.GetName()); found {
-			present["roles"], present["tlds"] = strings.Trim(fmt.Sprint(p.Roles), "[]"), strings.Join(asTexts(p.TLDs), " ")
-			present["certificate_sha256"] = hex.EncodeToString(p.CertificateSHA256)
-			present["openid_issuer"] = p.OpenID.Issuer
-			present["openid_subject"] = p.OpenID.Subject
-		}
-	case *fsmpb.ApprovalRules:
-		rules := tx.ApprovalRules()
-		present["groups"], present["money_minor"] = strings.Trim(fmt.Sprint(rules.Groups), "[]"), registry.HundredthsText(rules.MoneyMinor)
-		present["list_rows"], present["lapse_days"] = fmt.Sprint(rules.ListRows), fmt.Sprint(rules.LapseDays)
-	case *fsmpb.RegistrarUpdate:
-		if r, found := tx.Registrar(registry.RegistrarID(c.GetId())); found {
-			account, _ := r.Account(c.GetAccountCurrency())
-			present[accountInUse] = account.Currency
-			if c.CreditLimitMinor != nil {
-				present["credit_limit_minor"] = registry.HundredthsText(account.CreditLimitMinor)
-			}
-		}
-	}
-	return present
-}
-
-// fieldDifferences returns a row for each field of the message that is set, and for each unset
-// field that has a current value in present.
-func fieldDifferences(tz timeZone, present map[string]string, body proto.Message) (rows []difference) {
-	if body == nil {
-		return nil
-	}
-	message := body.ProtoReflect()
-	currency := present[accountInUse]
-	if priced, is := body.(interface{ GetCurrency() string }); is {
-		currency = cmp.Or(priced.GetCurrency(), currency)
-	}
-	for i, fields := 0, message.Descriptor().Fields(); i < fields.Len(); i++ {
-		f := fields.Get(i)
-		name := string(fields.Get(i).Name())
-		if message.Has(f) || present[name] != "" {
-			before := history.Fact{Name: name, Value: present[name]}.Readable(currency)
-			after := history.Fact{Name: name, Value: fieldText(tz, f, message.Get(f))}.Readable(currency)
-			rows = append(rows, difference{Subject: keyText(after.Name), Before: before.Value, After: after.Value})
-		}
-	}
-	return rows
-}
-
-func fieldText(tz timeZone, f protoreflect.FieldDescriptor, value protoreflect.Value) string {
-	var parts []string
-	switch known := value.Interface().(type) {
-	case protoreflect.List:
-		for i := range known.Len() {
-			parts = append(parts, fieldText(tz, f, known.Get(i)))
-		}
-		return strings.Join(parts, " ")
-	case protoreflect.Message:
-		for _, d := range fieldDifferences(tz, nil, known.Interface()) {
-			parts = append(parts, d.Subject+": "+d.After)
-		}
-		return "(" + strings.Join(parts, ", ") + ")"
-	case []byte:
-		if f.Name() == "logo" {
-			return describeFile(known)
-		}
-		return hex.EncodeToString(known)
-	case int64:
-		if strings.HasSuffix(string(f.Name()), "_at_ms") {
-			return tz.minute(time.UnixMilli(known))
-		}
-		if strings.HasSuffix(string(f.Name()), "_minor") {
-			return registry.HundredthsText(known)
-		}
-	case uint32:
-		switch f.Name() {
-		case "roles":
-			return registry.PersonRole(known).String()
-		case "rate":
-			return registry.FormatPercent(int64(known)) + " %"
-		case "groups":
-			return registry.ApprovalGroup(known).String()
-		}
-	}
-	return value.String()
 }

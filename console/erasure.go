@@ -163,12 +163,12 @@ func (req *request) planRetention(periods *fsmpb.RetentionSet) (*plan, error) {
 		if err != nil {
 			return nil, err
 		}
-		if before := *s.period(periods); period.String() != before {
+		if period.String() != *s.period(periods) {
 			*s.period(set) = period.String()
 			line = append(line, "--"+strings.ReplaceAll(s.name, "_", "-"), period.String())
-			p.Rows = append(p.Rows, difference{Subject: s.label, Before: retentionText(before), After: retentionText(period.String())})
 		}
 	}
+	p.Rows = retentionRows(periods, set)
 	if len(p.Rows) == 0 {
 		return &plan{Notes: []string{"Nothing: the periods are so already."}}, nil
 	}

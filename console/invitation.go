@@ -1,9 +1,9 @@
 package console
 
 import (
+	"cmp"
 	"crypto/rand"
 	"slices"
-	"strings"
 	"time"
 
 	"cadastre/fsm/core"
@@ -16,7 +16,18 @@ import (
 const welcomePath = "/welcome"
 
 func invitePerson(req *request, r *registry.Registrar) (*change, error) {
-	roles := personFields(&registry.Person{Registrar: r.ID, Roles: []registry.PersonRole{registry.ManagerRole}}, false)[0]
+	roles := personFields(&registry.Person{Registrar: r.ID}, false)[0]
+	roles.Required, roles.Hint = false, "Tick none for somebody who is known already: they keep their roles."
+	err := req.view(func(tx *store.ReadTx) error {
+		if !slices.ContainsFunc(tx.People(), func(p *registry.Person) bool { return p.Registrar == r.ID }) {
+			roles.Values, roles.Hint = []string{registry.ManagerRole.String()}, "The first person is usually a manager, who then invites the others."
+		}
+		return nil
+	})
+	back := "/people"
+	if r.State == registry.RegistrarTesting || req.isStaff() {
+		back = accountPath(r, "onboarding")
+	}
 	return &change{
 		Head: accountHead(r, "Invite a person",
 			"The link works once, for seven days. With it the person logs in and adds a passkey. It also helps somebody who has lost one."),
@@ -24,8 +35,8 @@ func invitePerson(req *request, r *registry.Registrar) (*change, error) {
 			{Name: "name", Label: "Name", Required: true},
 			{Name: "email", Label: "E-mail", Hint: "The link is mailed there. Leave it empty to get the link and pass it on yourself."}, roles,
 		},
-		Back: accountPath(r, "onboarding"), Plan: func() (*plan, error) { return req.planInvitation(r) },
-	}, nil
+		Back: back, Plan: func() (*plan, error) { return req.planInvitation(r) },
+	}, err
 }
 
 func (req *request) planInvitation(r *registry.Registrar) (*plan, error) {
@@ -47,7 +58,6 @@ func (req *request) planInvitation(r *registry.Registrar) (*plan, error) {
 	}
 	p := &plan{
 		Button: "Invite " + name, Dangerous: true, Done: "The link is being mailed to " + email + ".",
-		Rows: []difference{{Subject: "Roles of " + name, After: strings.Join(req.values("role"), ", ")}, {Subject: "Invitation", After: "Mailed to " + email}},
 		Lines: []string{
 			commandLine(slices.Concat([]string{"registrar", "invite", string(r.ID), name},
 				flagEach("--email", []string{email}), flagEach("--role", req.values("role")))...),
@@ -55,18 +65,22 @@ func (req *request) planInvitation(r *registry.Registrar) (*plan, error) {
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PersonSet{PersonSet: set}}},
 	}
 	if email == "" {
-		p.Rows[1].After, p.Do = "A link that is shown to you once", func() (*outcome, error) { return req.inviteByLink(p.Commands[0]) }
+		p.Do = func() (*outcome, error) { return req.inviteByLink(p.Commands[0]) }
 	}
-	return p, req.view(func(tx *store.ReadTx) error {
-		if old, found := tx.Person(r.ID, name); found {
-			set.CertificateSha256 = old.CertificateSHA256
-			set.OpenidIssuer = old.OpenID.Issuer
-			set.OpenidSubject = old.OpenID.Subject
-			p.Rows[0].Before = strings.Join(personRoles(old), ", ")
-			p.Warnings = []string{name + " is known already. Whoever has the link can log in as that person."}
+	err := req.view(func(tx *store.ReadTx) error {
+		old := presentPerson(tx, string(r.ID), name)
+		set.CertificateSha256, set.OpenidIssuer, set.OpenidSubject = old.CertificateSHA256, old.OpenID.Issuer, old.OpenID.Subject
+		if len(set.GetRoles()) == 0 {
+			for _, role := range old.Roles {
+				set.Roles = append(set.Roles, uint32(role))
+			}
 		}
 		return nil
 	})
+	if err != nil || len(set.GetRoles()) == 0 {
+		return nil, cmp.Or(err, invalid("role", "Tick at least one role, because "+name+" is new here"))
+	}
+	return req.withEffects(set, p)
 }
 
 // inviteByLink makes the invitation and shows its link. It shows the link even if the invitation

@@ -27,6 +27,21 @@ func (b *browser) sendWithAnswer(button, answer string) {
 	b.click(button)
 }
 
+// sharedLink is an address that a colleague might pass on: a preview, with escapes and a repeated parameter.
+const sharedLink = "/domains/meadow.example/status?add=serverHold&add=serverRenewProhibited&preview=1&reason=M%C3%BCller+%26+Co%3F"
+
+// returnsToSharedLink opens sharedLink without a session, logs in with the button, and expects its page.
+func (b *browser) returnsToSharedLink(button string) {
+	b.t.Helper()
+	b.open(sharedLink)
+	b.click(button)
+	b.has("Take meadow.example out of the DNS")
+	got := evaluate[string](b, `location.pathname + location.search + " " + document.querySelector("[name=reason]").value`)
+	if want := sharedLink + " Müller & Co?"; got != want {
+		b.t.Errorf("after %q the browser shows %s, want %s", button, got, want)
+	}
+}
+
 // addPasskey gives the browser an authenticator, and its person a passkey on it.
 func (b *browser) addPasskey() {
 	b.call("WebAuthn.enable", params{})
@@ -91,6 +106,8 @@ func TestStoryPasskeyWithAnOutputThatWasNotAskedFor(t *testing.T) {
 	b.sendWithAnswer("Log in with a passkey", withOutput)
 	b.open("/me")
 	b.has("Works for the registry as support")
+	b.click("Log out")
+	b.returnsToSharedLink("Log in with a passkey")
 }
 
 func TestStoryDeedsThatNeedThePasskey(t *testing.T) {
@@ -180,6 +197,10 @@ func TestStoryOpenID(t *testing.T) {
 	b.click("Log in with Company login")
 	b.has("the registrar is disabled")
 	s.as(t, "manager-b").get("/me").is(http.StatusForbidden)
+
+	provider.User = openidtest.Claims{"sub": "4712"}
+	s.run(t, "person", "set", "sam", "--role", "support", "--openid-issuer", provider.Issuer, "--openid-subject", "4712")
+	b.returnsToSharedLink("Log in with Company login")
 }
 
 func TestStoryCertificateInBrowser(t *testing.T) {

@@ -80,7 +80,9 @@ type orderItem struct {
 	tld      *registry.TLD
 
 	// isBilled is set if staff order something for which a direct customer would have to pay.
-	isBilled   bool
+	isBilled bool
+	// isFinal is set for a deletion that cannot be taken back.
+	isFinal    bool
 	price      money.Amount
 	priceClass string
 	changes    []difference

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"cadastre/admin/plans"
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
 	"cadastre/fsm/core"
@@ -142,6 +143,7 @@ func composeDeletion(o *ordering, i *orderItem) error {
 		after = "Free for anybody at once. The fee is refunded, up to your monthly limit of refunds"
 		o.next = "/domains"
 	}
+	i.isFinal = isFreedByDeletion(o.tx, i.domain)
 	i.body = &eppxml.DomainDelete{Name: i.name}
 	i.shows(stateRow, "Registered as "+string(i.roid), after)
 	return nil
@@ -214,4 +216,18 @@ func orderUnlock(req *request) (*change, error) {
 			}, nil
 		},
 	}, nil
+}
+
+// finalDeletions warns of the items that are deleted for good.
+func finalDeletions(items []*orderItem) (warnings []string) {
+	var names []string
+	for _, i := range items {
+		if i.isFinal {
+			names = append(names, i.name)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{plans.FinalDeletionText(names)}
 }

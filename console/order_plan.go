@@ -254,6 +254,7 @@ func (o *ordering) planOf(items []*orderItem, isCovered bool) *plan {
 	if len(possible) == 0 {
 		return p
 	}
+	p.Warnings = finalDeletions(possible)
 	program := "epp"
 	if o.isStaff() {
 		program = "house"

@@ -72,7 +72,10 @@ func (req *request) peopleTabs() []link {
 
 func peopleList(req *request) (*list, error) {
 	add := link{Text: "Add a person", URL: "/people/set"}
-	invite := link{Text: "Invite a colleague", URL: "/people/invite"}
+	invite := link{Text: "Invite a colleague", URL: "/people/invite", Main: true}
+	if !req.isStaff() {
+		invite.URL = pathTo("registrars", string(req.Registrar), "invite")
+	}
 	l := &list{
 		Head: head{Title: "People", Actions: []link{invite, add}}, Tabs: req.peopleTabs(), Empty: "Nobody is found.", First: add,
 		Filters: []field{{Name: "q", Label: "Name or role"}},
@@ -188,7 +191,7 @@ func setPerson(req *request) (*change, error) {
 		if err := req.readPerson(next); err != nil {
 			return nil, err
 		}
-		return personPlan(old, next), nil
+		return req.personPlan(old, next, nil)
 	}
 	return c, nil
 }
@@ -323,10 +326,11 @@ func removalFlags(old, next *registry.Person) (flags []string) {
 	return flags
 }
 
-func personPlan(old, next *registry.Person) *plan {
+// personPlan returns the plan that makes next of old. invitation may be nil.
+func (req *request) personPlan(old, next *registry.Person, invitation *fsmpb.Invitation) (*plan, error) {
 	set := &fsmpb.PersonSet{
 		Name: next.Name, Registrar: string(next.Registrar), Tlds: personTLDs(next), CertificateSha256: next.CertificateSHA256,
-		OpenidIssuer: next.OpenID.Issuer, OpenidSubject: next.OpenID.Subject,
+		OpenidIssuer: next.OpenID.Issuer, OpenidSubject: next.OpenID.Subject, Invitation: invitation,
 	}
 	for _, role := range next.Roles {
 		set.Roles = append(set.Roles, uint32(role))
@@ -347,15 +351,14 @@ func personPlan(old, next *registry.Person) *plan {
 	if next.Has(registry.KeeperRole) && !old.Has(registry.KeeperRole) {
 		notes = append(notes, "An administrator needs a staff certificate, because passkeys end with the CA.")
 	}
-	var warnings []string
-	if next.Registrar != "" && len(next.CertificateSHA256) == 0 && next.OpenID.Subject == "" {
-		warnings = []string{next.Name + " cannot log in without a certificate or an OpenID identity."}
-	}
-	return &plan{
-		Warnings: warnings, Notes: notes, Button: "Give " + personName(next) + " these roles",
-		Rows: personDifferences(old, next), Lines: personLine("set", next, removalFlags(old, next), flags...), Dangerous: true,
+	p := &plan{
+		Notes: notes, Button: "Give " + personName(next) + " these roles", Lines: personLine("set", next, removalFlags(old, next), flags...), Dangerous: true,
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PersonSet{PersonSet: set}}}, Done: "The roles of " + personName(next) + " hold from now on.",
 	}
+	if req.is(next.Registrar, next.Name) && next.Registrar != "" && !next.Has(registry.ManagerRole) { // the list of people is closed to them afterwards
+		p.Next = "/me"
+	}
+	return req.withEffects(set, p)
 }
 
 func removePerson(req *request) (*change, error) {
@@ -364,13 +367,14 @@ func removePerson(req *request) (*change, error) {
 		return nil, cmp.Or(err, errNoPerson())
 	}
 	removal := &plan{
-		Button: "Remove " + personName(p), Rows: personDifferences(p, &registry.Person{}),
-		Lines: personLine("remove", p, nil), Dangerous: true, Done: "Removed " + personName(p) + ".",
+		Button: "Remove " + personName(p), Lines: personLine("remove", p, nil), Dangerous: true, Done: "Removed " + personName(p) + ".",
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PersonRemove{PersonRemove: &fsmpb.PersonRemove{Name: p.Name, Registrar: string(p.Registrar)}}}},
 	}
 	if p.Name == registry.Others {
 		removal.Button, removal.Done = "Take the roles of all other staff away", "Staff who are not listed have no roles any more."
 		removal.Notes = []string{"Staff who are not listed can then do nothing, not even read. That may be you too."}
 	}
-	return &change{Head: head{Title: removal.Button, Crumbs: peopleCrumbs()}, Back: "/people", Plan: func() (*plan, error) { return removal, nil }}, nil
+	return &change{Head: head{Title: removal.Button, Crumbs: peopleCrumbs()}, Back: "/people", Plan: func() (*plan, error) {
+		return req.withEffects(removal.Commands[0].GetPersonRemove(), removal)
+	}}, nil
 }

@@ -90,6 +90,8 @@ func (req *request) showPerson(p *registry.Person) error {
 	}
 	if p.Registrar == "" && p.Name != registry.Others && !page.IsOwn {
 		h.Actions = append(h.Actions, staffAccessLinks(p)...)
+	} else if p.Registrar != "" && !page.IsOwn {
+		h.Actions = append(h.Actions, link{Text: "Send an invitation", URL: withQuery(pathTo("registrars", string(p.Registrar), "invite"), "name", p.Name)})
 	}
 	if logins.IsRevoked {
 		h.Subtitle += " The certificates were revoked, so OpenID is refused too, until that identity is removed or replaced."

@@ -35,6 +35,9 @@ func (req *request) previewPlan(words planWords, action *fsmpb.PlanAction, names
 	if preview.Warning != "" {
 		p.Notes = append(p.Notes, req.zone.withReadableTimes(preview.Warning))
 	}
+	if final := plans.FinalDeletionsText(preview.Rows); final != "" {
+		p.Warnings = append(p.Warnings, final)
+	}
 	sample := preview.Sample(maxBulkNames)
 	for _, r := range sample {
 		p.Rows = append(p.Rows, planDifferences(r, hasTicks)...)

@@ -135,10 +135,7 @@ func decideDelete(req *request, r *record) *change {
 			}
 			p := &plan{
 				Button: "Delete " + r.Key, Done: r.Key + " is deleted.", Dangerous: true,
-				Notes: []string{
-					"It leaves the DNS, whatever its locks. Charges whose grace periods still run are refunded.",
-					"In its add grace period it is freed at once, and cannot be restored.",
-				},
+				Notes: []string{"It leaves the DNS, whatever its locks. Charges whose grace periods still run are refunded."},
 			}
 			return req.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerDelete{DomainServerDelete: c}}, c, arguments...)
 		},

@@ -100,7 +100,6 @@ func (p *recordPage) explainDomain(inDNS *recordSection) error {
 	for _, c := range p.cases {
 		p.Subtitle = append(p.Subtitle, link{Text: " "}, p.v.allowedLink(caseTitle(c), objectAddress(registry.KindCase, c.ID)), link{Text: " is open."})
 	}
-	p.Subtitle = append(p.Subtitle, p.waitingProposals()...)
 	if d.Redirect != nil {
 		p.Subtitle = append(p.Subtitle, link{Text: " The registry has redirected it to other name servers."})
 	}

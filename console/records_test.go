@@ -201,7 +201,7 @@ func TestStoryRegistrationWaitsForStaff(t *testing.T) {
 	if _, err := s.Run(t.Context(), "tld", "apply", "-f", file, "--yes", "--dev", s.Dir()); !strings.Contains(fmt.Sprint(err), "second person") {
 		t.Fatalf("the policy was not proposed: %v", err)
 	}
-	s.as(t, "policy").get("/approvals/1").has("needed_for=create").lacks("price").follow("Approve").submit("Approve", "reason", "board")
+	s.as(t, "policy").get("/approvals/1").has("None create").lacks("price").follow("Approve").submit("Approve", "reason", "board")
 	s.delegate(t, "asked.example")
 	c := s.as(t, "support")
 	c.get("/domains/asked.example").has("It does not resolve. Waits for manual review", "reserved 10.00").follow("Decide").has("Register asked.example", "holder-a").

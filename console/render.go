@@ -51,6 +51,8 @@ type layout struct {
 	Who, Flash    string
 	Search        string
 	RolesNeeded   string
+	// Proposals tell of what waits for the object of the page.
+	Proposals []phrase
 	// Registry is the name of the registry, and Help the address of the help for the page.
 	Registry, Help string
 	// Logo is the address of the registry's logo, if it has one.
@@ -113,6 +115,7 @@ func (req *request) personalise(page *layout) error {
 	}
 	return req.view(func(tx *store.ReadTx) error {
 		page.Menu, page.Logo = req.menu(tx), logoAddress(tx)
+		page.Proposals = req.proposalNotices(tx)
 		page.Registry, page.Help = cmp.Or(req.registryName(tx), page.Registry), helpAddress(page.Menu)
 		if registrar, found := tx.Registrar(req.Registrar); found {
 			page.Who += ", " + registrar.Name

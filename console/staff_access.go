@@ -71,11 +71,12 @@ func (req *request) planStaffInvitation(old *registry.Person) (*plan, error) {
 	if err != nil {
 		return nil, invalid("email", "An e-mail address is written as name@example.com")
 	}
-	p := personPlan(old, next)
-	p.Commands[0].GetPersonSet().Invitation = &fsmpb.Invitation{Email: email}
+	p, err := req.personPlan(old, next, &fsmpb.Invitation{Email: email})
+	if err != nil {
+		return nil, err
+	}
 	p.Button = "Invite " + next.Name
 	p.Done = "The link is being mailed to " + email + "."
-	p.Rows = append(p.Rows, difference{Subject: "Invitation", After: "Mailed to " + email})
 	p.Notes = []string{"Whoever reads that mail can log in as " + next.Name + ". That ends any earlier passkeys."}
 	p.Lines = personLine("invite", next, nil, append(flags, "--email", email)...)
 	if !req.server.hasPasskeys() {

@@ -27,10 +27,12 @@ func changePolicyPart(req *request) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	parts := policyParts(req.zone, tld)
+	shown := inForce(tld, req.now)
+	parts := policyParts(req.zone, shown)
 	part := parts[max(0, slices.IndexFunc(parts, func(p policyPart) bool { return p.Title == req.value("part") }))]
 	c := &change{Back: tldPath(tld), Subject: tld.ROID, Fields: part.fields(), Head: head{Title: part.Title + ": change the policy", Crumbs: tldCrumbs(tld),
 		Subtitle: "Nothing changes before you have seen the difference.", Actions: []link{{Text: "Edit all as TOML", URL: tldPath(tld, "toml", "change")}}}}
+	c.BaseVersion = digest(usualPrices(&shown.Policy), retailPrices(&shown.Policy)) // an announced change alters them without a new version
 	c.Plan = func() (*plan, error) {
 		values := map[string]string{}
 		for _, f := range c.Fields {
@@ -41,10 +43,11 @@ func changePolicyPart(req *request) (*change, error) {
 				return nil, err
 			}
 		}
-		next, err := document.WithEntries(tld, values)
+		next, err := document.WithEntries(shown, values)
 		if err != nil {
 			return nil, markInvalidSetting(err)
 		}
+		keepUntouchedPrices(&next.Policy, &shown.Policy, &tld.Policy)
 		return req.planPolicy(tld, next)
 	}
 	return c, nil
@@ -146,7 +149,7 @@ func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 	name := string(next.Name)
 	before := cmp.Or(old, &registry.TLD{Name: next.Name})
 	put := &fsmpb.TLDPut{Name: name, Roid: randomROIDPart(), Policy: core.PolicyToProto(&next.Policy)}
-	p := &plan{Rows: policyDifferences(req.zone, document.Entries(before), document.Entries(next)),
+	p := &plan{Rows: policyRows(req.zone, old, next, req.now),
 		Done: "The policy of " + name + " is in force.", Dangerous: true,
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_TldPut{TldPut: put}}}, Lines: []string{req.reasoned("tld", "apply", "-f", name+".toml")}}
 	if len(p.Rows) == 0 {
@@ -179,9 +182,6 @@ func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 		}
 		if _, exists := tx.TLD(next.Name); exists {
 			return invalid("name", "The TLD "+name+" is here already")
-		}
-		for i := range p.Rows {
-			p.Rows[i].Before = ""
 		}
 		p.Button = "Add " + name
 		p.Notes = append(p.Notes, "Its zone is published at once. Names can be registered by registrars that you accredit for it.")

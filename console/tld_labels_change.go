@@ -18,10 +18,6 @@ import (
 	"cadastre/store"
 )
 
-// labelsPreviewed is the largest number of changed labels, and also of new labels, that a preview
-// lists. Its counts cover all labels.
-const labelsPreviewed = 100
-
 func formatPrices(class string, create, renew, restore money.Amount, currency string) string {
 	return fmt.Sprintf("%s: %s, renewal %s, restore %s", cmp.Or(class, "Usual"),
 		formatAmount(create, currency), formatAmount(renew, currency), formatAmount(restore, currency))
@@ -116,49 +112,14 @@ func (k labelKind) read(in io.Reader, tld *registry.TLD) (entries []*fsmpb.Premi
 		return labellist.ReadPremium(in, "the list", tld.Name, tld.Policy.Currency)
 	}
 	labels, notes, err := labellist.ReadReserved(in, "the list", tld.Name)
-	for _, label := range labels {
-		entries = append(entries, &fsmpb.PremiumName{Label: label})
-	}
-	return entries, notes, err
+	return entriesOf(labels), notes, err
 }
 
 func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmpb.PremiumName, class registry.ReservedClass, encoding string) *plan {
-	var sent []*fsmpb.PremiumName
-	counts := map[string]int{}
-	rows := map[string][]difference{}
-	for _, e := range entries {
-		kind := "new"
-		before := k.describe(tx, tld, e.GetLabel())
-		after := ""
-		if k == premiumLabels {
-			after = formatPrices(e.GetClass(), money.Of(e.GetCreatePriceMinor()),
-				money.Of(e.GetRenewPriceMinor()), money.Of(e.GetRestorePriceMinor()), tld.Policy.Currency)
-		} else {
-			listed := tx.ReservedClass(tld.Name, e.GetLabel())
-			after = describeClass(cmp.Or(class, listed, registry.ClassReserved))
-			if listed != registry.NotReserved {
-				before = describeClass(listed)
-			}
-		}
-		if k.isListed(tx, tld, e.GetLabel()) {
-			kind = "changed"
-			if before == after {
-				continue
-			}
-		}
-		sent = append(sent, e)
-		if counts[kind]++; counts[kind] <= labelsPreviewed {
-			rows[kind] = append(rows[kind], difference{Subject: e.GetLabel() + ", " + kind, Before: before, After: after})
-		}
-	}
-	p := &plan{Rows: append(rows["changed"], rows["new"]...),
-		Notes: []string{fmt.Sprintf("%s new, %s changed, %s unchanged. Names that are registered stay so, at their prices.",
-			formatCount(counts["new"]), formatCount(counts["changed"]), formatCount(len(entries)-len(sent)))}}
+	rows, sent, counts := (&labelChange{kind: k, tld: tld, entries: entries, class: class}).compare(tx)
+	p := &plan{Rows: rows, Notes: []string{counts}}
 	if len(sent) == 0 {
 		return p
-	}
-	if more := len(sent) - len(p.Rows); more > 0 {
-		p.Rows = append(p.Rows, difference{Subject: formatCount(more) + " more", After: "As in your list"})
 	}
 	p.Button, p.Done = "Put "+counted(len(sent), "name", "names")+" on the list", counted(len(sent), "name was", "names were")+" put on the list."
 	words := []string{string(k), "load", "--tld", string(tld.Name), "-f", "FILE"}
@@ -221,17 +182,13 @@ func (k labelKind) remove(req *request) (*change, error) {
 		}
 		p := &plan{Button: "Take " + counted(len(labels), "name", "names") + " off the list", Done: counted(len(labels), "name is", "names are") + " off the list.",
 			Commands: []*fsmpb.Command{command}, Lines: []string{req.reasoned(append([]string{string(k), "remove", "--tld", name}, labels...)...)}}
-		withoutLists := &registry.TLD{Name: tld.Name, Policy: tld.Policy, Rules: &registry.WorkedOut{}}
-		withoutLists.ReservedPatterns = slices.DeleteFunc(slices.Clone(tld.ReservedPatterns), func(p registry.ReservedLabel) bool {
-			return slices.Contains(labels, p.Label)
-		})
 		return p, req.view(func(tx *store.ReadTx) error {
 			for _, label := range labels {
 				if !k.isListed(tx, tld, label) {
 					return invalid("key", "The label "+label+" is not on the list")
 				}
-				p.Rows = append(p.Rows, difference{Subject: label, Before: k.describe(tx, tld, label), After: k.describe(tx, withoutLists, label)})
 			}
+			p.Rows, _, _ = (&labelChange{kind: k, tld: tld, entries: entriesOf(labels), removes: true}).compare(tx)
 			return nil
 		})
 	}}, nil

@@ -2,7 +2,6 @@ package console
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -99,7 +98,8 @@ func (s policySetting) withUnit(value string) string {
 func nestedText(tz timeZone, tables string) string {
 	lines := strings.Split(tables, "\n")
 	for i, line := range lines {
-		pairs := strings.Split(line, ", ")
+		isEmptyList := func(pair string) bool { return strings.HasSuffix(pair, " ") }
+		pairs := slices.DeleteFunc(strings.Split(line, ", "), isEmptyList)
 		for j, pair := range pairs {
 			key, value, _ := strings.Cut(pair, " ")
 			if at, err := time.Parse(time.RFC3339, value); err == nil {
@@ -161,10 +161,11 @@ func policyParts(tz timeZone, tld *registry.TLD) []policyPart {
 }
 
 // isAlwaysShown reports whether a setting is shown even at its default value. These settings decide
-// what happens to a name and when, which staff always need to know.
+// what happens to a name, when and at what price, which staff always need to know.
 func isAlwaysShown(key string) bool {
 	return strings.HasSuffix(key, "_grace_days") || strings.HasSuffix(key, "_period_years") ||
-		slices.Contains([]string{"auto_renew", "redemption_days", "pending_delete_days", "transfer_pending_days"}, key)
+		slices.Contains([]string{"auto_renew", "redemption_days", "pending_delete_days", "transfer_pending_days"}, key) ||
+		slices.Contains([]string{"create_price", "renew_price", "transfer_price", "restore_price"}, key)
 }
 
 func (p *policyPart) fields() (fields []field) {
@@ -211,7 +212,7 @@ func (s policySetting) choices() []option {
 // TOML document.
 func (p *policyPart) HasForm() bool { return len(p.fields()) > 0 }
 
-// policyDifferences compares two policies. Of long lists it gives only the items that differ.
+// policyDifferences compares two policies. Of lists of tables, and of long lists, it gives only the items that differ.
 func policyDifferences(tz timeZone, before, after []document.Entry) (rows []difference) {
 	for i, next := range after {
 		old := before[i]
@@ -219,18 +220,22 @@ func policyDifferences(tz timeZone, before, after []document.Entry) (rows []diff
 			continue
 		}
 		what := next.Label
-		if max(len(old.Value), len(next.Value)) > settingRunes {
-			differing := map[byte][]string{}
+		if old.Value != "" && next.Value != "" && (next.IsNested || max(len(old.Value), len(next.Value)) > settingRunes) {
+			separator := "\n"
 			if !next.IsNested {
-				old.Value, next.Value = strings.ReplaceAll(old.Value, ", ", "\n"), strings.ReplaceAll(next.Value, ", ", "\n")
+				separator = ", "
 			}
-			for _, line := range document.DiffLines(old.Value, next.Value) {
+			differing := map[byte][]string{}
+			for _, line := range document.DiffLines(strings.ReplaceAll(old.Value, separator, "\n"), strings.ReplaceAll(next.Value, separator, "\n")) {
 				differing[line[0]] = append(differing[line[0]], line[2:])
 			}
-			old.Value, next.Value = strings.Join(differing['-'], "; "), strings.Join(differing['+'], "; ")
-			what += fmt.Sprintf(" (%d out, %d in)", len(differing['-']), len(differing['+']))
+			if kept := strings.Count(old.Value, separator) + 1 - len(differing['-']); kept > 0 {
+				what += " (" + counted(kept, "other stays", "others stay") + ")"
+			}
+			old.Value, next.Value = strings.Join(differing['-'], separator), strings.Join(differing['+'], separator)
 		}
-		rows = append(rows, difference{Subject: what, Before: policySetting{old, tz}.Text(), After: policySetting{next, tz}.Text()})
+		oneLine := func(e document.Entry) string { return strings.ReplaceAll(policySetting{e, tz}.Text(), "\n", "; ") }
+		rows = append(rows, difference{Subject: what, Before: oneLine(old), After: oneLine(next)})
 	}
 	return rows
 }

@@ -40,8 +40,9 @@ func tldRoutes() []route {
 		{Path: "/tlds/{tld}/toml", Access: reads, Page: showPolicyDocument},
 		{Path: "/tlds/{tld}/change", Access: calls.AccessToSend(&fsmpb.TLDPut{}), Change: changePolicyPart},
 		{Path: "/tlds/{tld}/toml/change", Access: calls.AccessToSend(&fsmpb.TLDPut{}), Change: changePolicyDocument},
+		{Path: "/tlds/{tld}/again", Access: calls.AccessToSend(&fsmpb.TLDPut{}), Change: proposePolicyAgain},
 		{Path: "/tlds/{tld}/release", Access: calls.AccessToSend(&fsmpb.ZoneRelease{}), Change: releaseZone},
-	}, labelRoutes(premiumLabels), labelRoutes(reservedLabels), zoneKeyRoutes())
+	}, labelRoutes(premiumLabels), labelRoutes(reservedLabels), zoneKeyRoutes(), scheduleRoutes())
 }
 
 // viewTLD returns the TLD in the URL path. If read is not nil, it is called with the TLD in the
@@ -74,8 +75,11 @@ func tldCrumbs(tld *registry.TLD) []link {
 }
 
 func (req *request) tldTabs(tld *registry.TLD) []link {
-	tabs := []link{{Text: "Policy", URL: tldPath(tld)}, {Text: "As TOML", URL: tldPath(tld, "toml")}, {Text: "Premium", URL: tldPath(tld, "premium")},
-		{Text: "Reserved", URL: tldPath(tld, "reserved")}, {Text: "Keys", URL: tldPath(tld, "keys")}}
+	tabs := []link{
+		{Text: "Policy", URL: tldPath(tld)}, {Text: "Prices", URL: tldPath(tld, pricesPage)}, {Text: "Phases", URL: tldPath(tld, phasesPage)},
+		{Text: "Premium", URL: tldPath(tld, "premium")}, {Text: "Reserved", URL: tldPath(tld, "reserved")}, {Text: "Keys", URL: tldPath(tld, "keys")},
+		{Text: "As TOML", URL: tldPath(tld, "toml")},
+	}
 	for i := range tabs {
 		tabs[i].Main = tabs[i].URL == req.r.URL.EscapedPath()
 	}
@@ -148,10 +152,15 @@ func showTLD(req *request) error {
 		h = head{Title: string(tld.Name), Crumbs: tldCrumbs(tld)[:1], Actions: []link{{Text: "Its names", URL: withQuery("/domains", "tld", string(tld.Name))}},
 			Subtitle: fmt.Sprintf("%s. A year costs %s %s.", tldReach(tx, tld), formatAmount(prices.CreatePrice(1), tld.Policy.Currency), tld.Policy.Currency)}
 		page.Path, page.Tabs, page.MayChange = tldPath(tld), req.tldTabs(tld), req.has(registry.PolicyRole)
-		page.Parts, page.Warnings, page.Coming, page.Versions = policyParts(req.zone,
-			shown), policy.Warnings(shown), upcomingTLDEvents(tld, req.now), policyVersions(req.zone, tx, tld)
+		then := req.now
+		if version != nil {
+			endOfDay, _ := req.endOfDay("at") // requestedPolicy has read it
+			then = cmp.Or(endOfDay, version.At)
+		}
+		page.Parts, page.Warnings = policyParts(req.zone, inForce(shown, then)), policy.Warnings(shown)
+		page.Coming, page.Versions = upcomingTLDEvents(tld, req.now), policyVersions(req.zone, tx, tld)
 		if page.IsPast = version != nil; page.IsPast {
-			page.Since = policyDifferences(req.zone, document.Entries(shown), document.Entries(tld))
+			page.Since = policyDifferences(req.zone, document.Entries(inForce(shown, then)), document.Entries(inForce(tld, req.now)))
 			h.Subtitle = "This is the policy as " + version.Actor + " set it on " + req.zone.minute(version.At) +
 				". " + counted(len(page.Since), "setting is", "settings are") + " different now."
 		} else if !tx.ZoneGuard(tld.Name).HeldAt.IsZero() {
@@ -210,19 +219,19 @@ func (req *request) requestedPolicy(tx *store.ReadTx, tld *registry.TLD) (*regis
 }
 
 func policyVersions(tz timeZone, tx *store.ReadTx, tld *registry.TLD) (versions []policyVersion) {
-	var later []document.Entry
+	var later *registry.TLD
 	read := 0
 	tx.VersionsBack(tld.ROID, math.MaxUint64, 0, func(version *store.Version) bool {
-		entries := document.Entries(version.TLD())
+		earlier := version.TLD()
 		if n := len(versions) - 1; n >= 0 {
-			if versions[n].Rows, versions[n].Before = policyDifferences(tz, entries, later), version.Index; len(versions[n].Rows) == 0 {
+			if versions[n].Rows, versions[n].Before = policyRows(tz, earlier, later, versions[n].At), version.Index; len(versions[n].Rows) == 0 {
 				versions = versions[:n] // no setting changed: loading the first list of labels also creates a version
 			}
 		}
 		if read++; read > maxPolicyVersionsListed {
 			return false
 		}
-		later = entries
+		later = earlier
 		versions = append(versions, policyVersion{Version: version})
 		return true
 	})
@@ -238,6 +247,10 @@ func upcomingTLDEvents(tld *registry.TLD, now time.Time) (coming []clusterEvent)
 	for _, c := range tld.Policy.DirectPriceChanges {
 		coming = append(coming, clusterEvent{At: c.From, Text: fmt.Sprintf("A year costs direct customers %s, a renewal %s.",
 			formatAmount(money.Of(c.CreatePriceMinor), tld.Policy.Currency), formatAmount(money.Of(c.RenewPriceMinor), tld.Policy.Currency))})
+	}
+	for _, p := range tld.Policy.Promotions {
+		coming = append(coming, clusterEvent{At: p.From, Text: "The promotion " + p.Name + " begins."},
+			clusterEvent{At: p.Until, Text: "The promotion " + p.Name + " ends."})
 	}
 	for _, p := range tld.Policy.LaunchPhases {
 		coming = append(coming, clusterEvent{At: p.StartsAt, Text: "The phase " + p.String() + " begins."},

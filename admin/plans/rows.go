@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"cadastre/cluster/clusterpb"
@@ -12,6 +13,37 @@ import (
 	"cadastre/registry"
 	"cadastre/store"
 )
+
+// goneForGood is the state of a deleted name that can no longer be restored.
+const goneForGood = "to be purged"
+
+// namesInWarning is how many names a warning spells out.
+const namesInWarning = 5
+
+// FinalDeletionsText warns of the deletions among the rows that cannot be taken back. It is "" if there are none.
+func FinalDeletionsText(rows []*clusterpb.PlanRow) string {
+	var names []string
+	for _, row := range rows {
+		isFinal := func(c *clusterpb.PlanChange) bool { return c.GetPart() == "deletion" && c.GetTo() == goneForGood }
+		if slices.ContainsFunc(row.GetChanges(), isFinal) {
+			names = append(names, row.GetItem().GetName())
+		}
+	}
+	return FinalDeletionText(names)
+}
+
+// FinalDeletionText warns that the deletion of the names cannot be taken back. It is "" without names.
+func FinalDeletionText(names []string) string {
+	if len(names) == 0 {
+		return ""
+	}
+	listed := strings.Join(names[:min(len(names), namesInWarning)], ", ")
+	if more := len(names) - namesInWarning; more > 0 {
+		listed += fmt.Sprintf(" and %d more", more)
+	}
+	return "The deletion of " + listed + " is final: there is no restore and no undo, and somebody else can register " +
+		either(len(names) == 1, "the name.", "these names.")
+}
 
 // StoredRowOf describes an item of a stored plan. What a change to a list of names did is read from
 // the history of each name.
@@ -48,7 +80,10 @@ func RowOf(tx *store.ReadTx, tried *core.Tried) *clusterpb.PlanRow {
 	if tried.Before == nil {
 		return row
 	}
-	after := cmp.Or(tried.After, &registry.Domain{Phase: registry.PhasePendingDelete})
+	after := tried.After
+	if after == nil || (after.Phase == registry.PhaseRedemption && !after.PhaseEndsAt.After(after.UpdatedAt)) {
+		after = &registry.Domain{Phase: registry.PhasePendingDelete}
+	}
 	for _, part := range []string{"deletion", "registrar", "registrant", "contacts", "name_servers", "ds", "registry_lock", "statuses", "price_class"} {
 		// a name that is gone has no contacts, and one that is transferred gets copies, which have no ids yet
 		if part == "contacts" && after.Sponsor != tried.Before.Sponsor {
@@ -115,7 +150,7 @@ func valueIn(v *store.Version, part string) (value string, isShown bool) {
 func domainValue(d *registry.Domain, part string) (value string, isShown bool) {
 	switch part {
 	case "deletion":
-		return either(d.Phase == registry.PhaseNone, "registered", either(d.Phase == registry.PhasePendingDelete, "to be purged", "in redemption")), true
+		return either(d.Phase == registry.PhaseNone, "registered", either(d.Phase == registry.PhasePendingDelete, goneForGood, "in redemption")), true
 	case "registrar":
 		return string(d.Sponsor), true
 	case "registrant":

@@ -105,6 +105,7 @@ func (p *planning) run(ctx context.Context, a *cli.App, client *cli.Client, acti
 	}
 	counts := preview.Counts()
 	summary := fmt.Sprintf("Plan: %s.\nObjects: %s.", plans.ActionText(preview.Action), plans.CountsText(counts, registry.PlanDraft))
+	preview.Warning = strings.TrimSpace(preview.Warning + " " + plans.FinalDeletionsText(preview.Rows))
 	if preview.Warning != "" {
 		summary += "\n" + preview.Warning
 	}
