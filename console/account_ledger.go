@@ -41,7 +41,7 @@ func ledgerKindNames(kind store.LedgerKind) (one, all string) {
 	case store.LedgerReserve:
 		return "Reserved for a pending request", "Reserved for pending requests"
 	case store.LedgerRelease:
-		return "Released", "Released"
+		return "Reserved amount returned", "Reserved amounts returned"
 	case store.LedgerRecharge:
 		return "Reversal", "Refunds reversed"
 	case store.LedgerFee:
@@ -105,7 +105,11 @@ func entryRow(tz timeZone, e *report.Entry, isLinked bool) row {
 	}
 	if e.Undoes > 0 {
 		undoes.Text = strconv.FormatUint(e.Undoes, 10)
-		what += " of no. " + undoes.Text
+		if e.Kind == store.LedgerRelease {
+			what += ", see no. " + undoes.Text
+		} else {
+			what += " of no. " + undoes.Text
+		}
 	}
 	for _, more := range []string{e.Invoice, e.Reference, e.Text} {
 		if more != "" {

@@ -25,7 +25,8 @@ func (req *request) dayFilter(name string, fallback time.Time) (time.Time, error
 
 func accountPrices(req *request, r *registry.Registrar) (*list, error) {
 	return &list{
-		Head: accountHead(r, "Prices", "What holds now, and every change that is announced. The price of a premium name is shown before it is registered.",
+		Head: accountHead(r, "Prices",
+			"What holds now, and every change that is announced, without tax. The price of a premium name is shown before it is registered.",
 			link{Text: "Promotions", URL: accountPath(r, "promotions")}),
 		Filters: []field{{Name: "from", Label: "From", Hint: req.zone.format(req.now, time.DateOnly)}},
 		Columns: []column{
@@ -84,7 +85,7 @@ func accountRenewals(req *request, r *registry.Registrar) (*list, error) {
 	isLinked := req.may("/domains")
 	return &list{
 		Head: accountHead(r, "Coming renewals",
-			"Names that expire before the date below, and what another year will cost, in "+
+			"Names that expire before the date below, and what another year will cost without tax, in "+
 				r.Currency+". Those that are being transferred away first are under Transfers."),
 		Filters: currencyFields(r, nameFilter(), field{Name: "before", Label: "Before", Hint: req.zone.format(usual, time.DateOnly)}),
 		Columns: []column{

@@ -107,6 +107,9 @@ type difference struct {
 	Key string
 	// Problem is the reason why this item will be left out.
 	Problem string
+	// Price and Currency are the row's part of the sum on the button. The script takes an unticked
+	// row out of that sum, and out of the button's count of the rows with a checkbox.
+	Price, Currency string
 }
 
 // outcome is the result of a change. If it has no Secret, Results or Template, its Message is shown
@@ -304,6 +307,7 @@ func (req *request) showChange(c *change, page *changePage, problem error) (err 
 			}
 		}
 	}
+	page.useLabels()
 	return req.render("change.html", c.Head, page)
 }
 

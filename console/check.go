@@ -38,7 +38,7 @@ func runCheck(req *request) error {
 	for done := false; !done; {
 		chunk, err := stream.Recv()
 		if err != nil && ctx.Err() != nil {
-			return req.render("check.html", checkHead("The check takes too long for a page", "Run cadastre check on the command line."), problems)
+			return req.render("check.html", checkHead("The check takes too long for a page", "An operator can run it to its end (cadastre check)."), problems)
 		}
 		if err != nil {
 			return err
@@ -48,7 +48,7 @@ func runCheck(req *request) error {
 		}
 		for _, p := range chunk.GetProblems() {
 			if found++; found <= maxShownProblems {
-				problems.Rows = append(problems.Rows, row{Cells: []cell{{Text: p.GetObject()}, {Text: p.GetMessage()}, {Text: p.GetFix()}}})
+				problems.Rows = append(problems.Rows, row{Cells: []cell{{Text: p.GetObject()}, {Text: p.GetMessage(), IsMessage: true}, {Text: p.GetFix(), IsMessage: true}}})
 			}
 		}
 		done = chunk.GetDone()
@@ -58,7 +58,7 @@ func runCheck(req *request) error {
 	}
 	subtitle := fmt.Sprintf("Problems on node %s: %s.", node, formatCount(found))
 	if found > maxShownProblems {
-		subtitle += fmt.Sprintf(" These are the first %d; cadastre check lists all.", maxShownProblems)
+		subtitle += fmt.Sprintf(" These are the first %d. An operator can list all (cadastre check).", maxShownProblems)
 	}
 	return req.render("check.html", checkHead("The check found problems", subtitle), problems)
 }

@@ -92,12 +92,12 @@ func showCluster(req *request) error {
 		page.Zones, page.Duties = c.zoneTable(tx), jobTable(req, tx, c)
 		page.HasOwnClock, page.WorkingOn = tx.ClockMode() != registry.ClockSystem, fsm.Rules().PendingWork(tx)
 		page.Unconfirmed, waiting = proposalTasks(tx, req.visibleIn(tx))
+		waiting = append(waiting, keyTasks(tx, tx.TLDs())...)
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	waiting = append(waiting, c.keyTasks()...)
 	page.ToDo = slices.Concat(findingTasks(req, c.findings), waiting)
 	page.IsWell = len(waiting) == 0 && !slices.ContainsFunc(c.findings, func(f health.Finding) bool { return f.Urgency != health.Note })
 	return req.render("cluster.html", head{Title: c.headline(c.findings, req.isReadOnly), Tab: "Cluster", Subtitle: c.summary(), Live: true}, page)
@@ -121,7 +121,7 @@ func (c *clusterState) headline(findings []health.Finding, isReadOnly bool) stri
 	case urgent >= 0:
 		return "The registry works, but " + findings[urgent].About + " needs attention now"
 	case len(c.hours) == 1:
-		return "This node is alone: if it fails, nothing can be registered. Add two"
+		return "This node is alone: if it fails, nothing can be registered. Add two more nodes"
 	case voters == 1:
 		return "The registry works, but stops if its only voter fails"
 	case c.CanLose() == 0:

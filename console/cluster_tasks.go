@@ -104,11 +104,15 @@ func proposalTasks(tx *store.ReadTx, v *visible.View) (unconfirmed, waiting []ta
 	return unconfirmed, waiting
 }
 
-func (c *clusterState) keyTasks() (tasks []task) {
-	for _, z := range c.Zones {
-		if slices.ContainsFunc(c.Keys[z.GetTld()], waitsForParent) {
-			tasks = append(tasks, task{Class: "wait", Text: "The new key of " + z.GetTld() + " needs its DS record at the parent.",
-				Link: link{Text: "Show the record", URL: pathTo("tlds", z.GetTld(), "keys")}})
+// keyTasks returns a task for each rollover that waits until somebody hands over a DS record. A
+// parent that is served here gets the record by itself.
+func keyTasks(tx *store.ReadTx, tlds []*registry.TLD) (tasks []task) {
+	for _, tld := range tlds {
+		_, hasParentHere := tx.TLDOf(tld.Name)
+		waits := slices.ContainsFunc(tx.ZoneKeys(tld.Name), func(k registry.ZoneKey) bool { return k.State == registry.KeyReady && k.DSSeenAt.IsZero() })
+		if waits && !hasParentHere {
+			tasks = append(tasks, task{Class: "wait", Text: "The new key of " + string(tld.Name) + " needs its DS record at the parent.",
+				Link: link{Text: "Show the record", URL: tldPath(tld, "keys")}})
 		}
 	}
 	return tasks

@@ -88,7 +88,7 @@ func (req *request) failingRow(f *registry.FailingDelegation) row {
 		{Text: sponsor, URL: req.allowedLink(sponsor, pathTo("registrars", sponsor)).URL},
 		{Text: req.zone.day(f.Since), Value: f.Since.Format("2006-01-02T15:04:05Z"), Class: "nw"},
 		{Text: registry.FaultCodes(f.Findings)},
-		{Text: problem, Value: registry.FindingsText(f.Findings)},
+		{Text: problem, Value: registry.FindingsText(f.Findings), IsMessage: true},
 		{Text: "Test now", URL: withQuery(delegationTestPath, "name", name), Class: "nw"},
 	}}
 }
@@ -136,7 +136,7 @@ func runDelegationTest(req *request) error {
 	}
 	kinds := map[string]cell{"failure": {Text: "Failure", Class: "st stop"}, "warning": {Text: "Warning", Class: "st warn"}, "note": {Text: "Note", Class: "soft"}}
 	for _, f := range result.Findings {
-		page.Findings.Rows = append(page.Findings.Rows, row{Cells: []cell{kinds[f.Severity], {Text: f.Sentence}, {Text: f.Evidence}, {Text: f.Code, Class: "m"}}})
+		page.Findings.Rows = append(page.Findings.Rows, row{Cells: append([]cell{kinds[f.Severity]}, findingCells(f.Sentence, f.Evidence, f.Code)...)})
 	}
 	for _, a := range result.Answers {
 		page.Answers.Rows = append(page.Answers.Rows, row{Cells: []cell{
@@ -144,6 +144,10 @@ func runDelegationTest(req *request) error {
 		}})
 	}
 	return req.renderDelegationTest(strings.TrimSuffix(result.Sentence, "."), result.Scope(), page)
+}
+
+func findingCells(sentence, evidence, code string) []cell {
+	return []cell{{Text: sentence, IsMessage: true}, {Text: evidence, IsMessage: true}, {Text: code, Class: "m"}}
 }
 
 func (req *request) delegationToTest() (*clusterpb.TestDelegationRequest, error) {
@@ -175,7 +179,7 @@ func (p *recordPage) addDelegationTest(inDNS *recordSection, failing *clusterpb.
 	}
 	findings := table{Label: "Failures", Columns: []column{{Label: "What the registry's tests found"}, {Label: "Evidence"}, {Label: "Code"}}}
 	for _, f := range diagnose.Findings(failing.GetFindings()) {
-		findings.Rows = append(findings.Rows, row{Cells: []cell{{Text: f.Sentence}, {Text: f.Evidence}, {Text: f.Code, Class: "m"}}})
+		findings.Rows = append(findings.Rows, row{Cells: findingCells(f.Sentence, f.Evidence, f.Code)})
 	}
 	inDNS.Tables = append(inDNS.Tables, findings)
 	p.Subtitle = append(p.Subtitle,

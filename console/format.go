@@ -16,6 +16,7 @@ func templateFunctions(tz timeZone) template.FuncMap {
 	return template.FuncMap{
 		"day": tz.day, "minute": tz.minute, "time": tz.format, "zone": tz.name, "iso": formatISO,
 		"join": strings.Join, "query": withQuery,
+		"plain": tz.inPlainWords, "long": foldLong,
 		"names":   listing.WithWrittenNames,
 		"refusal": listing.RefusalWithWrittenNames,
 		"count":   func(n any) string { return groupDigits(fmt.Sprint(n)) },

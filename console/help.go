@@ -15,7 +15,7 @@ type helpTopic struct{ Text, Manual string }
 
 // helpTopics maps the text of a menu item to its topic.
 var helpTopics = map[string]helpTopic{
-	"Overview": {"The overview shows what waits for your roles, and the figures of the last twelve months. A name counts as deleted when it leaves the register, not when its redemption period begins.", "staff/console.md"},
+	"Overview": {"The overview shows what waits for your roles, and the figures of the last twelve months. A deleted name counts as freed once it can no longer be restored and has left the register.", "staff/console.md"},
 	"Cluster":  {"This page shows whether the nodes are up and how many more may fail. “Worth doing” lists what needs an operator. A letter in a plot marks the event with that letter under “What happened”.", "operators/monitor.md"},
 	"Domains": {"Filter the list, sort it by clicking a heading, and tick names to act on several at once. The page of a name shows its registration, its locks, why it does not resolve, and all that has happened to it.",
 		"concepts/life-of-a-name.md"},

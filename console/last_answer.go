@@ -28,14 +28,20 @@ type datedAnswer[T any] struct {
 	value T
 }
 
-// get returns the cached answer if it is younger than freshFor. Otherwise it calls ask. If ask is
-// slow, get returns a cached answer that is younger than usableFor, if there is one. The call of
-// ask continues even when ctx ends.
-func (l *lastAnswer[T]) get(ctx context.Context, freshFor, usableFor time.Duration, ask func() (T, error)) (none T, _ error) {
-	last := l.last.Load()
-	if last != nil && time.Since(last.at) < freshFor {
+// get returns the cached answer if it is younger than freshFor, and otherwise what await does for a
+// page that somebody waits for.
+func (l *lastAnswer[T]) get(ctx context.Context, freshFor, usableFor time.Duration, ask func() (T, error)) (T, error) {
+	if last := l.last.Load(); last != nil && time.Since(last.at) < freshFor {
 		return last.value, nil
 	}
+	value, _, err := l.await(ctx, slowNodeTimeout, usableFor, ask)
+	return value, err
+}
+
+// await calls ask. If that takes longer than patience, await returns a cached answer that is younger
+// than usableFor, if there is one, with its age. The call of ask continues even when ctx ends.
+func (l *lastAnswer[T]) await(ctx context.Context, patience, usableFor time.Duration, ask func() (T, error)) (none T, age time.Duration, _ error) {
+	last := l.last.Load()
 	fresh := l.asking.DoChan("", func() (any, error) {
 		value, err := ask()
 		if err == nil {
@@ -45,15 +51,15 @@ func (l *lastAnswer[T]) get(ctx context.Context, freshFor, usableFor time.Durati
 	})
 	var isSlow <-chan time.Time
 	if last != nil && time.Since(last.at) < usableFor {
-		isSlow = time.After(slowNodeTimeout)
+		isSlow = time.After(patience)
 	}
 	select {
 	case <-isSlow:
-		return last.value, nil
+		return last.value, time.Since(last.at), nil
 	case <-ctx.Done():
-		return none, ctx.Err()
+		return none, 0, ctx.Err()
 	case result := <-fresh:
-		return result.Val.(T), result.Err
+		return result.Val.(T), 0, result.Err
 	}
 }
 

@@ -84,6 +84,8 @@ type cell struct {
 	Class string
 	// Blank exports nothing, whatever Text says.
 	Blank bool
+	// IsMessage marks a refusal, a finding or another message of the program; see words.go.
+	IsMessage bool
 }
 
 // scanStop is the error with which list.Each ends a search that has read as many rows as it may. A

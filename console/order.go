@@ -94,6 +94,17 @@ type orderItem struct {
 	flags     []string
 	hasNoLine bool
 	secret    string
+	// identity is the item's part of plan.Identity.
+	identity string
+}
+
+// note adds notes to the preview, each only once however many items have it.
+func (o *ordering) note(texts ...string) {
+	for _, text := range texts {
+		if !slices.Contains(o.notes, text) {
+			o.notes = append(o.notes, text)
+		}
+	}
 }
 
 // stateRow is the subject of a preview row about an object as a whole. If it is the only row, it
@@ -112,7 +123,7 @@ func (i *orderItem) shows(what, before, after string) {
 func (i *orderItem) unless(statuses ...registry.Status) {
 	for _, status := range statuses {
 		if i.statuses.Has(status) {
-			i.problem = statusText(string(status)) + ": the status " + string(status) + " forbids it"
+			i.problem = "Not possible in this state: " + explainedStatuses([]string{string(status)})[0]
 		}
 	}
 }

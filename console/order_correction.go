@@ -41,7 +41,7 @@ type correction struct {
 func (o *ordering) planCorrection(first *orderItem) (p *plan, err error) {
 	c := &correction{ordering: o, old: first.contact, items: []*orderItem{first}}
 	if first.problem != "" {
-		return o.planOf(c.items, true), nil
+		return o.planOf(c.items, orderCost{}), nil
 	}
 	if c.wanted, err = o.enteredContact(c.old); err != nil {
 		return nil, err

@@ -13,6 +13,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 )
 
@@ -35,10 +36,10 @@ func domainOrders() []order {
 	}, {
 		kind: kind, verb: "restore", title: "Restore deleted names",
 		subtitle: "A restored name is back in the DNS at once, and stays if you then say why, in a short report.",
-		action:   "Restore", done: "One step is left: send the report below. For now, restored",
+		action:   "Restore", done: "Restored",
 		line: "restore request", fee: eppxml.FeeRestore, compose: composeRestore,
 	}, {
-		kind: kind, verb: "report", title: "Report on restored names", subtitle: "Without a report a restored name is deleted again.",
+		kind: kind, verb: "report", title: "Report on restored names", subtitle: "One step is left: without this report, a restored name is deleted again.",
 		action: "Send the report on", done: "Reported on", line: "restore report", compose: composeRestoreReport,
 		fields: func(*ordering, *orderItem) []field {
 			return []field{{Name: "cause", Label: "Why was it restored?", Hint: "Such as: deleted by mistake.", Required: true}}
@@ -110,6 +111,13 @@ func (o *ordering) composeCreate(i *orderItem, holder string, parts orders.Parts
 	if registration.Phase != "" {
 		o.next = "/domains"
 	}
+	isApplication := slices.ContainsFunc(i.tld.Policy.LaunchPhases, func(p registry.LaunchPhase) bool { return p.Applications && p.String() == registration.Phase })
+	if isApplication {
+		applying := *o.order
+		applying.action, applying.done = "Apply for", "Applied for"
+		o.order = &applying
+		o.note("In this phase you apply for a name, and the registry decides who gets it.")
+	}
 	i.addFlags(parts, "--")
 	i.flags = slices.Concat(i.flags, flagEach("--registrant", []string{holder}), flagEach("--phase", o.values("phase")), flagEach("--token", o.values("token")))
 	i.shows("Paid until", "", o.paidUntil(i, o.now))
@@ -145,7 +153,8 @@ func composeDeletion(o *ordering, i *orderItem) error {
 	}
 	i.isFinal = isFreedByDeletion(o.tx, i.domain)
 	i.body = &eppxml.DomainDelete{Name: i.name}
-	i.shows(stateRow, "Registered as "+string(i.roid), after)
+	i.shows(stateRow, "Registered since "+o.zone.day(i.domain.CreatedAt), after)
+	i.identity = string(i.roid)
 	return nil
 }
 
@@ -163,6 +172,16 @@ func composeRestore(o *ordering, i *orderItem) error {
 	o.next = cmp.Or(o.next, "/do/domain/report?") + "&name=" + i.name
 	i.sends(orders.Restore(i.name, nil))
 	i.shows("State", "Deleted", "Restored, if the report comes by "+o.zone.day(policy.AddDays(o.now, policy.RestoreReportDays(i.tld))))
+	switch expires := i.domain.ExpiresAt; {
+	case o.isStaff(): // a direct customer gets the years that the payment request offers
+	case !expires.After(o.now):
+		i.shows("Paid until", o.zone.day(expires), o.zone.day(policy.AddYears(expires, core.RestoreRenewYears)))
+		o.note("The price of a name that has expired includes its renewal. That part is charged when you send the report.")
+	case expires.Before(policy.AddDays(o.now, policy.RestoreReportDays(i.tld))):
+		if price, renews := o.renewalAtExpiry(i); renews {
+			i.shows("On "+o.zone.day(expires), "", "It expires, and is renewed for a further "+formatMoney(price, i.tld.Policy.Currency))
+		}
+	}
 	return nil
 }
 
@@ -172,15 +191,42 @@ func composeRestoreReport(o *ordering, i *orderItem) error {
 		return nil
 	}
 	r := orders.RestoreReport(o.tx, i.domain, o.value("cause"))
-	o.notes = r.Statements
+	o.note(r.Statements...)
 	i.sends(orders.Restore(i.name, r))
 	i.flags = append(flagEach("--statement", r.Statements),
 		"--deleted", formatISO(r.DelTime), "--restored", formatISO(r.ResTime), "--reason", r.ResReason, "--pre", r.PreData, "--post", r.PostData)
 	i.shows("State", "Waits for the report", "Registered")
-	if expires := i.domain.ExpiresAt; !expires.After(o.now) {
-		i.shows("Paid until", o.zone.day(expires), o.zone.day(policy.AddYears(expires, 1))+", charged now")
+	if !i.domain.ExpiresAt.After(o.now) {
+		o.showRenewalOfReport(i)
 	}
 	return nil
+}
+
+// showRenewalOfReport shows what a restore report does to a name that has expired, and its price.
+func (o *ordering) showRenewalOfReport(i *orderItem) {
+	d := i.domain
+	price, renews := o.renewalAtExpiry(i)
+	why := ", because it has expired since the restore"
+	if !d.ExpiresAt.After(d.RestoreRequestedAt) {
+		price, renews, why = money.Of(d.RestoreAgreed.RenewMinor).Times(core.RestoreRenewYears), true, ", the rest of the price that you agreed to for the restore"
+		if d.RestoreAgreed.At.IsZero() {
+			price = policy.Price(o.tx, i.tld, policy.Renewal(d, core.RestoreRenewYears, d.RestoreRequestedAt)).Amount
+		}
+	}
+	if !renews {
+		o.note("A name that has expired since its restore is deleted again unless you renew it after this report.")
+		return
+	}
+	i.price = price
+	i.shows("Paid until", o.zone.day(d.ExpiresAt), o.zone.day(policy.AddYears(d.ExpiresAt, core.RestoreRenewYears)))
+	i.shows("Price of the renewal", "", formatMoney(price, i.tld.Policy.Currency)+why)
+}
+
+// renewalAtExpiry reports whether the item's name is renewed automatically when it expires, and for
+// how much.
+func (o *ordering) renewalAtExpiry(i *orderItem) (price money.Amount, renews bool) {
+	expiry := core.ExpiryOf(o.tx, i.tld, i.domain)
+	return expiry.RenewalPrice(o.tx, i.tld, policy.Renewal(i.domain, 1, i.domain.ExpiresAt)), expiry.Action == core.ExpiryRenews
 }
 
 // orderUnlock is the form that asks to lift a registry lock for a limited time. It is the only

@@ -10,10 +10,8 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
-	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
-	"cadastre/registry/money"
 )
 
 const (
@@ -111,27 +109,12 @@ func (o *ordering) plan() (*plan, error) {
 	if p, err := o.planSale(items); p != nil || err != nil {
 		return p, err
 	}
-	isCovered := true
+	var cost orderCost
 	err = o.within(func() error {
-		for currency, sum := range sumsOf(possibleItems(items)) {
-			account, _ := o.registrar.Account(currency)
-			spendable, _ := o.tx.Spendable(o.registrar, account, sum)
-			isCovered = isCovered && !sum.Greater(spendable.AtLeastZero())
-		}
+		cost = o.costOf(possibleItems(items))
 		return nil
 	})
-	return o.planOf(items, isCovered), err
-}
-
-// sumsOf adds up the prices by currency.
-func sumsOf(items []*orderItem) map[string]money.Amount {
-	sums := map[string]money.Amount{}
-	for _, i := range items {
-		if i.tld != nil { // contacts and hosts have no TLD, and cost nothing
-			sums[i.tld.Policy.Currency] = sums[i.tld.Policy.Currency].Plus(i.price)
-		}
-	}
-	return sums
+	return o.planOf(items, cost), err
 }
 
 // possibleItems returns the items that have no problem, and so can be sent.
@@ -236,7 +219,11 @@ func (i *orderItem) rows(isAlone bool) []difference {
 			before = append(before, c.Subject+": "+c.Before)
 		}
 	}
-	return []difference{{Subject: displayOrderName(i.name), Key: i.name, Before: strings.Join(before, "\n"), After: strings.Join(after, "\n")}}
+	row := difference{Subject: displayOrderName(i.name), Key: i.name, Before: strings.Join(before, "\n"), After: strings.Join(after, "\n")}
+	if i.priceClass != "" || i.price.IsPositive() {
+		row.Price, row.Currency = i.price.Format(i.tld.Policy.Currency), i.tld.Policy.Currency
+	}
+	return []difference{row}
 }
 
 // displayOrderName returns a name for display. It gives an internationalised name in both its
@@ -244,12 +231,12 @@ func (i *orderItem) rows(isAlone bool) []difference {
 // want.
 func displayOrderName(name string) string { return objectCell(registry.KindDomain, name).Text }
 
-// planOf builds the preview of the prepared items. isCovered says whether the registrar's accounts
-// can pay for them.
-func (o *ordering) planOf(items []*orderItem, isCovered bool) *plan {
+// planOf builds the preview of the prepared items.
+func (o *ordering) planOf(items []*orderItem, cost orderCost) *plan {
 	p, possible := &plan{Notes: append(o.listNotes, o.notes...), Dangerous: o.isDangerous}, possibleItems(items)
 	for _, i := range items {
 		p.Rows = append(p.Rows, i.rows(len(items) == 1)...)
+		p.Identity += i.identity
 	}
 	if len(possible) == 0 {
 		return p
@@ -282,28 +269,8 @@ func (o *ordering) planOf(items []*orderItem, isCovered bool) *plan {
 			return o.sendWithContact(func() (*outcome, error) { return o.sendOne(items[0]) })
 		}
 	}
-	if o.fee != "" {
-		o.addPrices(p, possible, isCovered)
+	if o.fee != "" || slices.ContainsFunc(possible, func(i *orderItem) bool { return i.price.IsPositive() }) {
+		o.addPrices(p, possible, cost)
 	}
 	return p
-}
-
-// addPrices puts the sum in each currency on the plan's button, and warns if the registrar's
-// account in some currency does not cover the sum. Items that a direct customer would have to pay
-// for are announced as a gift instead.
-func (o *ordering) addPrices(p *plan, items []*orderItem, isCovered bool) {
-	sums := sumsOf(items)
-	var amounts []string
-	for _, currency := range slices.Sorted(maps.Keys(sums)) {
-		amounts = append(amounts, formatMoney(sums[currency], currency))
-	}
-	if slices.ContainsFunc(items, func(i *orderItem) bool { return i.isBilled }) {
-		p.Button = p.Button + " as a gift"
-		p.Warnings = append(p.Warnings, core.GiftNote+" The house registrar is charged "+strings.Join(amounts, " and ")+".")
-		return
-	}
-	p.Button += " for " + strings.Join(amounts, " and ")
-	if !isCovered && !o.registrar.House {
-		p.Warnings = append(p.Warnings, "The account does not cover this. What cannot be paid will be refused.")
-	}
 }

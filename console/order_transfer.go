@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"strings"
+	"time"
 
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
@@ -60,7 +61,23 @@ func composeTransferRequest(o *ordering, i *orderItem) error {
 	o.composeTransfer(i, eppxml.TransferRequest, &eppxml.AuthInfo{Password: cmp.Or(i.listed.AuthInfo, o.value("code"))})
 	i.flags = []string{"--auth", "CODE"}
 	i.shows("Registrar", "Another", string(o.registrar.ID)+", unless the other rejects it")
+	if d, found := o.tx.Domain(registry.DomainName(i.name)); found && o.kind == registry.KindDomain && i.tld != nil {
+		i.shows("Paid until", o.zone.day(d.ExpiresAt), o.zone.day(o.expiryAfterTransfer(i.tld, d)))
+	}
 	return nil
+}
+
+// expiryAfterTransfer returns until when a name is paid if it is transferred now. Every registrar
+// can read the present expiry over EPP. The price check refuses a period that is not allowed.
+func (o *ordering) expiryAfterTransfer(tld *registry.TLD, d *registry.Domain) time.Time {
+	years, _ := policy.TransferPeriodYears(tld, o.years)
+	var undoneYears uint32
+	for _, g := range d.Graces {
+		if g.Kind == registry.GraceAutoRenew && g.EndsAt.After(o.now) {
+			undoneYears++
+		}
+	}
+	return policy.CapTerm(o.now, d.ExpiresAt, policy.TransferExpiry(d.ExpiresAt, years, undoneYears))
 }
 
 func composeTransferAnswer(o *ordering, i *orderItem) error {

@@ -30,6 +30,10 @@ type overviewPage struct {
 	Registrars     []task
 	SeesRegistrars bool
 	Cluster        *task
+	// Down has the nodes that do not answer. AnswerAge is set if Cluster and Down are from an earlier
+	// answer of the nodes.
+	Down      []link
+	AnswerAge string
 	// Problem explains why the ledger could not be read. It is shown instead of the figures.
 	Problem string
 	Figures []keyFigure
@@ -51,7 +55,7 @@ type pairPlot struct{ First, Second *columnPlot }
 
 func showOverview(req *request) error {
 	page := &overviewPage{SeesRegistrars: req.may("/registrars")}
-	h := head{Title: "Overview"}
+	h := head{Title: "Overview", Live: true}
 	unread := req.awaitLedger()
 	if unread != nil {
 		page.Problem = req.explain(unread)
@@ -60,6 +64,9 @@ func showOverview(req *request) error {
 	err := req.view(func(tx *store.ReadTx) error {
 		tlds := req.ownTLDs(tx)
 		page.Waiting, h.Subtitle = req.waitingTasks(tx), req.zone.format(req.now, "Monday, 2 January 2006")+", in "+tldsText(tlds)+"."
+		if req.has(registry.KeeperRole) {
+			page.Waiting = append(page.Waiting, keyTasks(tx, tlds)...)
+		}
 		if len(tlds) == 0 {
 			h.Subtitle = "There is no TLD yet."
 			h.Actions = []link{{Text: "Add a TLD", URL: "/tlds", Main: true}}
@@ -109,7 +116,7 @@ func (page *overviewPage) addGrowth(growth []ledger.GrowthMonth) {
 	var names, registered, removed []int64
 	figures := table{
 		Label:   "Names by month",
-		Columns: []column{{Label: "Month"}, {Label: "Registered", Right: true}, {Label: "Deleted", Right: true}, {Label: "Names at its end", Right: true}},
+		Columns: []column{{Label: "Month"}, {Label: "Registered", Right: true}, {Label: "Freed", Right: true}, {Label: "Names at its end", Right: true}},
 	}
 	for _, m := range growth {
 		months = append(months, m.Month.String())
@@ -126,7 +133,7 @@ func (page *overviewPage) addGrowth(growth []ledger.GrowthMonth) {
 	}
 	high := max(slices.Max(registered), slices.Max(removed))
 	page.Names = plot("Names at the end of each month", names, slices.Max(names), 3)
-	page.Moves = &pairPlot{plot("Names registered and deleted in each month", registered, high, 1), plot("", removed, high, 2)}
+	page.Moves = &pairPlot{plot("Names registered and freed in each month", registered, high, 1), plot("", removed, high, 2)}
 	page.Names.Figures = figures
 	change := ""
 	if before.HasNames {
@@ -136,7 +143,7 @@ func (page *overviewPage) addGrowth(growth []ledger.GrowthMonth) {
 	page.Figures = []keyFigure{
 		{link{Text: "Names", URL: "/domains"}, known(now.HasNames, now.Names), change},
 		{link{Text: "Registered this month", URL: withQuery("/domains", "created_since", formatISO(now.Month.Begin()))}, formatCount(now.Registered), formatCount(before.Registered) + inBefore},
-		{link{Text: "Deleted this month"}, known(now.HasRemoved, now.Removed), known(before.HasRemoved, before.Removed) + inBefore},
+		{link{Text: "Freed this month"}, known(now.HasRemoved, now.Removed), known(before.HasRemoved, before.Removed) + inBefore},
 	}
 }
 

@@ -15,6 +15,9 @@ import (
 const (
 	// firstAnswerTimeout is how long the overview waits for nodes of which it has no recent answer.
 	firstAnswerTimeout = 2 * time.Second
+	// refreshPatience is how long the page's own refresh, for which nobody waits, waits for the nodes
+	// before it takes their earlier answer. It is enough for any distance.
+	refreshPatience = 1500 * time.Millisecond
 	// clusterMaxAge is the greatest age of a cached state of the cluster that is still shown when
 	// the nodes are slow to answer.
 	clusterMaxAge = time.Minute
@@ -39,7 +42,7 @@ func (page *overviewPage) addAnswersOfNodes(req *request, registrars []*registry
 	ctx, cancel := context.WithTimeout(req.ctx, firstAnswerTimeout)
 	defer cancel()
 	if req.may("/cluster") { // first, since a dead node can make the question about certificates use up the time
-		page.Cluster = req.clusterTask(ctx)
+		page.addCluster(ctx, req)
 	}
 	if page.SeesRegistrars {
 		page.Registrars = append(req.certificateTasks(ctx, registrars), page.Registrars...)
@@ -50,11 +53,24 @@ func (page *overviewPage) addAnswersOfNodes(req *request, registrars []*registry
 	}
 }
 
-func (req *request) clusterTask(ctx context.Context) *task {
+func (page *overviewPage) addCluster(ctx context.Context, req *request) {
 	t := &task{Class: "warn", Link: link{Text: "The nodes have not answered in time", URL: "/cluster"}}
-	c, err := req.server.overview.cluster.get(ctx, 0, clusterMaxAge, detached(req, (*request).readCluster))
+	page.Cluster = t
+	patience := slowNodeTimeout
+	if req.isRefresh() {
+		patience = refreshPatience
+	}
+	c, age, err := req.server.overview.cluster.await(ctx, patience, clusterMaxAge, detached(req, (*request).readCluster))
 	if err != nil {
-		return t
+		return
+	}
+	if age > 0 {
+		page.AnswerAge = roughSpan(max(age, time.Second))
+	}
+	for i, m := range c.Members.GetMembers() {
+		if !m.GetReachable() {
+			page.Down = append(page.Down, link{Text: "Node " + m.GetId() + " has not answered" + c.silence(i) + ".", URL: pathTo("cluster", "nodes", m.GetId())})
+		}
 	}
 	urgencies := map[string]int{}
 	for _, f := range c.findings {
@@ -70,7 +86,6 @@ func (req *request) clusterTask(ctx context.Context) *task {
 	if n := urgencies[health.Now] + urgencies[health.Soon]; n > 0 {
 		t.Text = counted(n, "finding needs", "findings need") + " an operator."
 	}
-	return t
 }
 
 // certificateTasks returns a task for each registrar whose last certificate ends soon.

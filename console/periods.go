@@ -48,7 +48,7 @@ func listHolds(req *request) (*list, error) {
 		Empty: "Nothing is held back.",
 		Columns: []column{
 			{Name: "name", Label: "Held"}, {Name: "effect", Label: "Effect"},
-			{Name: "advice", Label: "First"}, {Name: "command", Label: "Command"},
+			{Name: "advice", Label: "First"}, {Name: "command", Label: "Then"},
 		},
 	}
 	pages := map[string]string{
@@ -61,7 +61,7 @@ func listHolds(req *request) (*list, error) {
 				name.URL = pages[h.Name]
 			}
 			l.Rows = append(l.Rows, row{Cells: []cell{
-				name, {Text: h.Effect, Class: "brk"}, {Text: h.Advice, Class: "brk"}, {Text: h.Command, Class: "m brk"},
+				name, {Text: h.Effect, Class: "brk"}, {Text: h.Advice, Class: "brk"}, {Text: h.Command, IsMessage: true},
 			}})
 		}
 		return nil

@@ -67,7 +67,7 @@ func (p *recordPage) explainDomain(inDNS *recordSection) error {
 		p.Subtitle = phrase{{Text: "Registered and in the DNS. " + state + "."}}
 		inDNS.Text = phrase{{Text: "The registry publishes all this. If the name does not resolve, the cause is in these servers or their keys."}}
 		if p.v.isStaff() {
-			inDNS.Text[0].Text, inDNS.Code = inDNS.Text[0].Text+" This command asks them:", commandLine("domain", "why", p.r.Key)
+			inDNS.Lines = []string{commandLine("domain", "why", p.r.Key)}
 		}
 	case "zone_held", "not_published":
 		p.Subtitle = phrase{{Text: "Registered. " + e.Sentence + " " + state + "."}}

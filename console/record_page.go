@@ -42,6 +42,8 @@ type recordSection struct {
 	Attributes []recordAttribute
 	Tables     []table
 	Text       phrase
+	// Lines are command lines, which are folded away.
+	Lines []string
 	// Code is shown verbatim after Text.
 	Code  string
 	Links []link
@@ -254,7 +256,7 @@ func (p *recordPage) withProvenance(createdText string, attrs []recordAttribute)
 	return slices.Concat(
 		[]recordAttribute{{Label: "Registrar", Value: phrase{sponsor, {Text: ", since " + cmp.Or(p.v.zone.day(r.TransferredAt), p.v.zone.day(r.CreatedAt))}}}},
 		attrs,
-		[]recordAttribute{textAttribute(createdText, created), {Label: "ROID", Value: phrase{{Text: string(r.ROID)}}, Mono: true}},
+		[]recordAttribute{textAttribute(createdText, created), {Label: "Registry ID", Value: phrase{{Text: string(r.ROID)}}, Mono: true}},
 	)
 }
 

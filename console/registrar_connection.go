@@ -177,7 +177,8 @@ func resultDescription(code uint32) string {
 func registrarRefusals(req *request, r *registry.Registrar) (*list, error) {
 	nodes, err := req.server.cfg.EPPService.Activity(req.ctx, r.ID)
 	l := &list{
-		Head:    accountHead(r, "Refused commands", "Each node remembers the latest ones since it started. "+silentNodesText(nodes)),
+		Head: accountHead(r, "Refused commands",
+			"Each node remembers the latest ones since it started. Those of a test registry are on the registrar's page “Test registry”. "+silentNodesText(nodes)),
 		Filters: []field{{Name: "q", Label: "Name, code or transaction"}},
 		Columns: []column{
 			{Name: "at", Label: "Time"}, {Name: "command", Label: "Command"}, {Name: "object", Label: "Name"}, {Name: "code", Label: "Code"},
@@ -190,7 +191,7 @@ func registrarRefusals(req *request, r *registry.Registrar) (*list, error) {
 			at := time.UnixMilli(c.GetAtMs())
 			l.Rows = append(l.Rows, row{Cells: []cell{
 				{Text: req.zone.format(at, "2 Jan, 15:04:05"), Value: formatISO(at), Class: "soft nw"}, {Text: c.GetVerb()}, {Text: c.GetObject(), Class: "m"},
-				{Text: fmt.Sprint(c.GetCode()), Class: "m soft"}, {Text: resultDescription(c.GetCode()) + ": " + c.GetReason()},
+				{Text: fmt.Sprint(c.GetCode()), Class: "m soft"}, {Text: resultDescription(c.GetCode()) + ": " + c.GetReason(), IsMessage: true},
 				{Text: c.GetSender()}, {Text: n.GetNodeId()}, {Text: c.GetCltrid(), Class: "m soft"}, {Text: c.GetSvtrid()},
 			}})
 		}

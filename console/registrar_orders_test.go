@@ -94,7 +94,7 @@ func TestStoryOrdersCoverTheLifeOfAName(t *testing.T) {
 	a.order("domain/update?name=life.example", "ns", "ns2.life.example", "ds", "5"+ds[1:], "status", "clientDeleteProhibited").submit("Change").has("Changed")
 	stale.submit("Change").is(409)
 	holdsAll(t, info("domain", "life.example"), "ns2.life.example", "52345", "clientDeleteProhibited", "zoe-1")
-	a.order("domain/delete", "name", "life.example").has("clientDeleteProhibited forbids it")
+	a.order("domain/delete", "name", "life.example").has("Not possible in this state", "(registrar)")
 	a.order("domain/change", "name", "life.example", "removens", "ns2.life.example", "removestatus", "clientDeleteProhibited").submit("Change").has("Changed")
 	a.order("host/delete", "name", "ns2.life.example").submit("Delete").has("Deleted")
 
@@ -202,7 +202,11 @@ func TestStoryRefusalsAreAskedOfAllNodes(t *testing.T) {
 	}
 	a := s.as(t, "tech-a")
 	a.get("/").has("Name is taken 2302 1").follow("2302").has("meadow.example", "127.0.0.1 "+far)
+	s.as(t, "operator").get("/overview").lacks("has not answered")
 	must(t, s.KillNode(t.Context(), far))
+	eventually(t, "the overview names the node", func() bool {
+		return strings.Contains(s.as(t, "operator").get("/overview").Text, "Node "+far+" has not answered")
+	})
 	a.get("/registrars/registrar-a/commands").has("No answer from " + far)
 }
 
@@ -220,6 +224,10 @@ func TestStoryTestRegistryHasItsOwnClockAndNames(t *testing.T) {
 	s.epp(t, "registrar-a", there("create", "contact", "holder-a", "--name", "T", "--city", "T", "--cc", "BE", "--email", "t@mail.invalid")...)
 	s.epp(t, "registrar-a", there("create", "domain", "trial.example", "--registrant", "holder-a")...)
 	s.epp(t, "registrar-a", there("poll", "--id", "partner")...)
+	if out, err := s.Run(t.Context(), there("epp", "--dev", s.Dir(), "create", "domain", "lost.example", "--registrant", "nobody-1")...); err == nil {
+		t.Errorf("a name was registered for nobody: %s", out)
+	}
+	a.get("/test").has("What was refused", "lost.example 2303 to create", `("nobody-1")`)
 	started.submit("+45 days")
 	started.submit("+45 days").has("It is 30 Apr 2027", "trial.example It expires").
 		submit("To the next event").has("It is 16 Mar 2028", "Automatic renewal, −10.00 EUR", "was renewed automatically")

@@ -81,6 +81,11 @@ func TestStoryScript(t *testing.T) {
 	if evaluate[bool](b, `Object.defineProperty(document, "hidden", {value: true}).hidden`); isRefreshed() {
 		t.Error("a hidden page is refreshed")
 	}
+	b.open("/overview")
+	evaluate[bool](b, `(fetch => window.fetch = (address, how) => (window.isIdle = "Console-Refresh" in how.headers, fetch(address, how)))(window.fetch), true`)
+	if user[params](b, "aim", "Names"); !isRefreshed() || !evaluate[bool](b, "isIdle") {
+		t.Error("the overview is not refreshed, or its refresh counts as work")
+	}
 	if act(b, chromedp.KeyEvent("/")); b.focused() != "Search" {
 		t.Error("the slash does not lead to the search")
 	}

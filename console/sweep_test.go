@@ -26,6 +26,8 @@ func furnished(t *testing.T) *site {
 		must(t, os.WriteFile(path, []byte(content), 0o600))
 		return path
 	}
+	s.epp(t, "registrar-a", "create", "domain", "lapsed.example", "--registrant", "holder-a")
+	s.epp(t, "registrar-a", "renew", "domain", "lapsed.example")
 	for _, line := range [][]string{
 		{"billing", "settings", "-f", file("[seller]\nname = 'Registry'\ncountry = 'NL'\nregistration_number = '1'\n[tax]\ncategory = 'O'\n")},
 		{"billing", "details", "registrar-a", "--country", "BE", "--name", hostile},
@@ -41,6 +43,7 @@ func furnished(t *testing.T) *site {
 	s.epp(t, "registrar-b", "create", "org", "reseller-b", "--role", "reseller", "--name", "Bert Hidden")
 	s.epp(t, "registrar-a", "create", "domain", "a-name-that-is-as-long-as-any-name-can-be-in-the-register-today.example")
 	s.epp(t, "registrar-b", "update", "domain", "secret-b.test", "--add-ns", "ns1.hoster.invalid,ns1.secret-b.test")
+	s.epp(t, "registrar-a", "delete", "domain", "lapsed.example")
 	s.applyForShop(t)
 	s.askForErasure(t)
 	for _, line := range [][]string{
@@ -164,10 +167,12 @@ func TestStoryEveryPage(t *testing.T) {
 		}
 	})
 	t.Run("needs a login", func(t *testing.T) { checkStranger(t, s) })
-	t.Run("offers only what is allowed", func(t *testing.T) {
-		for _, person := range []string{"auditor", "support", "finance", "tech-a", "billing-a"} {
-			crawl(t, s.as(t, person), person)
+	t.Run("offers only what is allowed, in plain words", func(t *testing.T) {
+		all := slices.Clone(views)
+		for _, person := range []string{"auditor", "support", "policy", "finance", "keeper", "tech-a", "billing-a"} {
+			all = append(all, crawl(t, s.as(t, person), person)...)
 		}
+		checkAsClerk(t, all)
 	})
 	t.Run("two in a browser", func(t *testing.T) {
 		checkInBrowser(t, s, slices.DeleteFunc(views, func(v view) bool {

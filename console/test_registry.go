@@ -41,6 +41,7 @@ type TestRegistry struct {
 	Domains          []*registry.Domain
 	Ledger           []store.LedgerRow
 	Messages         []registry.Note
+	Refused          []registry.Note
 	Port             int
 	Password         string
 	Partner          registry.RegistrarID
@@ -54,6 +55,7 @@ type testView struct {
 	Address     string
 	AccessPath  string
 	Past, Names table
+	Refusals    table
 	MayStart    bool
 	// Elsewhere is the URL of this page on the node that has the test registries.
 	Elsewhere string
@@ -108,6 +110,10 @@ func testRegistryPage(req *request) error {
 		page.Line = commandLine("epp", "--addr", page.Address, "--id", string(req.Registrar), "--ca", "CA", "--cert", "CERT", "--key", "KEY", "poll")
 		page.AccessPath = pathTo("registrars", string(req.Registrar), "access")
 		page.Past, page.Names = testEvents(req.zone, t, req.Registrar), testNames(req.zone, t)
+		page.Refusals = table{Label: "Refused commands", Columns: []column{{Label: "Time"}, {Label: "Name"}, {Label: "Answer"}}}
+		for _, r := range t.Refused {
+			page.Refusals.Rows = append(page.Refusals.Rows, row{Cells: []cell{req.zone.minuteCell(r.At), {Text: r.Name, Class: "m brk"}, {Text: r.Text, IsMessage: true}}})
+		}
 	}
 	return req.render("test_registry.html", h, page)
 }

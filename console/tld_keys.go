@@ -67,6 +67,9 @@ type zoneKeyView struct {
 	Since, Until, Seen time.Time
 	// IsWanted is set if the parent zone should have the key's DS record now.
 	IsWanted bool
+	// Advice says what to do at the parent about the key's DS record. ShowsDS puts the record below it.
+	Advice  string
+	ShowsDS bool
 }
 
 // zoneKeysPage is the data for tld_keys.html.
@@ -79,6 +82,7 @@ type zoneKeysPage struct {
 
 func showZoneKeys(req *request) error {
 	page := &zoneKeysPage{}
+	var parentHere registry.DomainName
 	tld, err := req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
 		if tld.Policy.Signing.Denial == registry.DenialNone {
 			return nil
@@ -87,6 +91,7 @@ func showZoneKeys(req *request) error {
 		if err != nil {
 			return err
 		}
+		parentHere = input.Parent
 		for _, e := range dnssec.Timeline(&input) {
 			page.Coming = append(page.Coming, keyStep(e.At, e.Text))
 		}
@@ -106,7 +111,12 @@ func showZoneKeys(req *request) error {
 	slices.SortFunc(keys, func(a, b *clusterpb.ZoneKey) int { return cmp.Compare(a.GetState(), b.GetState()) })
 	for _, k := range keys {
 		if registry.KeyState(k.GetState()) != registry.KeyRemoved {
-			page.Keys = append(page.Keys, req.newZoneKeyView(tld, k, slices.Contains(health.KeysForParent(keys), k)))
+			view := req.newZoneKeyView(tld, k, slices.Contains(health.KeysForParent(keys), k))
+			view.Advice, view.ShowsDS = view.adviseOnDS(keys, len(page.Problems) > 0)
+			if parentHere != "" && view.Advice != "" {
+				view.Advice, view.ShowsDS = "The parent "+string(parentHere)+" is served here, and gets the right DS records by itself.", false
+			}
+			page.Keys = append(page.Keys, view)
 		}
 	}
 	page.Tabs = req.tldTabs(tld)
@@ -161,4 +171,32 @@ func (req *request) newZoneKeyView(tld *registry.TLD, k *clusterpb.ZoneKey, isFo
 	}
 	view.Actions = req.allowed(view.Actions)
 	return view
+}
+
+// adviseOnDS says whether the parent is to get, keep or remove the key's DS record. keys are all of
+// the zone. While they have problems, the steps for those say when a record may go.
+func (k *zoneKeyView) adviseOnDS(keys []*clusterpb.ZoneKey, hasProblems bool) (advice string, showsDS bool) {
+	state := registry.KeyState(k.GetState())
+	successor := &clusterpb.ZoneKey{}
+	for _, other := range keys {
+		if other.GetReplaces() == k.GetId() && registry.KeyState(other.GetState()) != registry.KeyRemoved {
+			successor = other
+		}
+	}
+	switch isReplaced := state >= registry.KeyActive && registry.KeyState(successor.GetState()) >= registry.KeyPublished; {
+	case k.GetDs() == "":
+		return "", false
+	case k.IsWanted && !k.Seen.IsZero():
+		return "The parent has this DS record, and is to keep it.", true
+	case k.IsWanted:
+		return "The parent is to have this DS record.", true
+	case state < registry.KeyActive || (state == registry.KeyActive && k.GetWaitsFor() != "" && k.Seen.IsZero()):
+		return "Do not give the parent a DS record yet. It appears here when the parent should get it.", false
+	case hasProblems || !isReplaced:
+		return "If the parent has this DS record, leave it there until a step on this page says otherwise.", true
+	case successor.GetDsSeenAtMs() == 0:
+		return fmt.Sprintf("Have the parent replace this DS record with that of key %d. It must not go before the new one is there.", successor.GetTag()), true
+	default:
+		return fmt.Sprintf("The parent has the DS record of key %d. Have it remove this one, if it is still there.", successor.GetTag()), true
+	}
 }

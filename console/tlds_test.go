@@ -150,7 +150,7 @@ func testLabelPages(t *testing.T, s *site) {
 	c.get("/tlds/example/reserved/load").submit(showChanges, "lines", "meadow\nwww\n"+numberedLabels("r", 2100)).submit("Put 2,102 names", "reason", "many").has("meadow The list registrar-a Reserved nic The policy")
 	c.get("/tlds/example/reserved/load").submit(showChanges, "lines", "r0*", "class", "blocked").has("--class blocked").submit("Put 1 name", "reason", "rude")
 	c.get("/tlds/example/reserved?q=r0*").has("r0* The list A pattern Blocked").submit("Take off", "key", "r0*").has("Blocked Open to all").submit("Take 1 name", "reason", "fine")
-	c.get("/tlds/example/change?part=Rules+for+labels").submit(showChanges, "min_label_length", "60").has("not meet min_label_length")
+	c.get("/tlds/example/change?part=Rules+for+labels").submit(showChanges, "min_label_length", "60").has("not meet “", "min_label_length")
 	if lines := strings.Split(strings.TrimSpace(c.get("/tlds/example/reserved.csv").Body), "\n")[1:]; len(slices.Compact(slices.Clone(lines))) != 2103 || len(lines) != 2103 || !slices.IsSorted(lines) {
 		t.Errorf("the export has %d rows, want 2,103 in order", len(lines))
 	}

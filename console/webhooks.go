@@ -118,7 +118,7 @@ func webhookStanding(tz timeZone, w *registry.Webhook, outbox registry.Outbox) s
 	case w.Failures > 0:
 		return fmt.Sprintf("Deliveries have failed since %s: %s. The next attempt is at %s.", tz.minute(w.FailingSince), w.Problem, tz.minute(w.RetryAt))
 	default:
-		return "Events are delivered to " + w.URL
+		return "It is switched on, with the address " + w.URL
 	}
 }
 

@@ -27,7 +27,8 @@ const (
 	maxActivities = 5000
 )
 
-// Refusal is a command that was answered with an error. It holds nothing that the client was not told.
+// Refusal is a command that was answered with an error. Beyond what the client was told, it
+// holds only why a login failed.
 type Refusal struct {
 	At                   time.Time
 	Code                 int
@@ -122,22 +123,42 @@ func (s *session) recordActivity(c *call, verb eppxml.Verb, a *commandResult) {
 		return
 	}
 	id := cmp.Or(s.registrar, registry.RegistrarID(s.certRegistrar))
+	if s.isRelayed {
+		id = relayedSessions
+	}
 	now := s.server.cfg.Now()
 	if !isRefused {
 		s.server.activities.with(id, now, func(own *activity) { own.used(UsedCertificate{s.fingerprint, s.certNotAfter, now}) })
 		return
 	}
 	r := &Refusal{
-		At: now, Code: a.code, Verb: boundedCopy(string(verb)), Object: boundedCopy(c.object.Text), Reason: message(a.code),
+		At: now, Code: a.code, Verb: boundedCopy(string(verb)), Object: boundedCopy(c.object.Text), Reason: cmp.Or(a.denial, message(a.code)),
 		ClTRID: boundedCopy(c.clTRID), SvTRID: a.svTRID, Sender: s.source.String(),
 	}
-	if len(a.extValues) > 0 { // only the reason is kept, since the value may be a password or a holder's data
+	if len(a.extValues) > 0 {
 		r.Reason = boundedCopy(a.extValues[0].Reason)
+		if value := a.extValues[0].Value; value.Text != "" && value.Text != c.object.Text && isKeptValue(value) {
+			r.Reason += ` ("` + boundedCopy(value.Text) + `")`
+		}
 	}
 	if s.person != nil {
 		r.Sender = s.person.Name
 	}
 	s.server.activities.with(id, now, func(own *activity) { own.refused(r) })
+}
+
+// isKeptValue reports whether the value at fault is kept with a refusal. Any element that is not
+// listed may hold a secret or a holder's data.
+func isKeptValue(v eppxml.Value) bool {
+	switch v.Name {
+	case "name", "addr":
+		return v.NS == eppxml.NSDomain || v.NS == eppxml.NSHost
+	case "registrant", "contact", "id", "parentId", "role", "status", "ns", "hostObj", "hostAttr", "hostAddr", "period", "curExpDate", "cc",
+		"lang", "objURI", "extURI", "keyTag", "alg", "digestType", "flags", "protocol", "ttl", "table", "fee", "currency", "phase", "applicationID":
+		return true
+	default:
+		return false
+	}
 }
 
 // boundedCopy returns a copy of at most maxStoredTextBytes of the text. It copies because a

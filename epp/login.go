@@ -40,12 +40,16 @@ func (s *session) login(ctx context.Context, c *call, l *eppxml.Login) (*command
 	if err != nil {
 		return nil, err
 	}
-	if denial != "" { // the log says why, the client learns that it failed
+	if denial != "" { // the log and the console say why, the client learns that it failed
 		s.server.loginsRefused.Add(1)
-		if s.failedLogins++; s.failedLogins >= maxLogins {
-			return &commandResult{code: codeAuthenticationClosing, cause: errors.New(denial)}, nil
+		failed := &commandResult{code: codeAuthentication, cause: errors.New(denial), denial: denial}
+		if l.ClID != s.certRegistrar { // nobody learns how another registrar stands
+			failed.denial = "the login name is not that of the certificate's registrar, " + s.certRegistrar
 		}
-		return &commandResult{code: codeAuthentication, cause: errors.New(denial)}, nil
+		if s.failedLogins++; s.failedLogins >= maxLogins {
+			failed.code = codeAuthenticationClosing
+		}
+		return failed, nil
 	}
 	c.queue = a.queue
 	registrar := registry.RegistrarID(s.certRegistrar)

@@ -199,6 +199,8 @@ type commandResult struct {
 	svTRID     string // empty: the exchange left no trace in the log
 	cause      error  // for the log only
 	overRate   bool   // the client was too fast; no fault of the server
+	// denial is why a login failed, for the console of the certificate's registrar. The client is not told.
+	denial string
 }
 
 // ok is the answer of a query.

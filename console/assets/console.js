@@ -6,6 +6,7 @@
 //   data-print          a hidden button that prints; a link to #print presses it
 //   data-passkey="JSON" a button that has a passkey made or shown before its form is sent
 //   data-tick-all="NAME" a hidden box that ticks or unticks all boxes of that name in its form
+//   data-counts         a button whose count and sum follow the ticked rows of its form, which may have data-price and data-currency
 //   #ending             the warning that the login ends in data-seconds
 
 const refreshMs = 5000;
@@ -98,6 +99,36 @@ function filterWhileTyping(element) {
   });
 }
 
+/** Writes the sum of the rows as the server does: "1,200.00 EUR and 5.00 USD". @param {HTMLElement[]} boxes */
+function sumOf(boxes) {
+  const currencies = [...new Set(boxes.flatMap((box) => box.dataset.currency ?? []))].sort();
+  return currencies.map((currency) => {
+    const prices = boxes.filter((box) => box.dataset.currency === currency).map((box) => box.dataset.price ?? "");
+    const digits = Math.max(...prices.map((price) => price.split(".")[1]?.length ?? 0));
+    const sum = prices.reduce((sum, price) => sum + Number(price), 0);
+    return `${sum.toLocaleString("en", { minimumFractionDigits: digits, maximumFractionDigits: digits })} ${currency}`;
+  }).join(" and ");
+}
+
+/** Keeps a button such as "Register 5 names for 60.00 EUR" true while rows are unticked. @param {HTMLElement} element */
+function followTicks(element) {
+  const button = /** @type {HTMLButtonElement} */ (element);
+  const boxes = /** @type {HTMLInputElement[]} */ (all("[name=_tick]"));
+  const whole = button.textContent ?? "";
+  const count = new RegExp(` ${boxes.length.toLocaleString("en")} (\\w+?)s?\\b`);
+  if (!boxes.length || !count.test(whole)) return;
+  const follow = () => {
+    const ticked = boxes.filter((box) => box.checked);
+    const counted = whole.replace(count, ` ${ticked.length.toLocaleString("en")} $1${ticked.length === 1 ? "" : "s"}`);
+    button.textContent = ticked.length ? counted.replace(sumOf(boxes), sumOf(ticked)) : "Nothing is ticked";
+    button.disabled = !ticked.length;
+    for (const lines of all("#same")) lines.hidden = ticked.length < boxes.length; // they are for all rows
+  };
+  button.form?.addEventListener("change", follow);
+  window.addEventListener("pageshow", follow); // going back restores the ticks
+  follow();
+}
+
 /** Asks the server before it warns: work in another tab prolongs the login. @param {HTMLElement} notice */
 function warnBeforeEnd(notice) {
   /** @param {HTMLElement | null} told */
@@ -180,6 +211,7 @@ function switchKeys(element) {
 reveal(document);
 all("#pause").forEach(keepFresh);
 all("form[data-filter]").forEach(filterWhileTyping);
+all("[data-counts]").forEach(followTicks);
 all("#ending").forEach(warnBeforeEnd);
 all("#single-keys").forEach(switchKeys);
 

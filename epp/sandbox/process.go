@@ -1,14 +1,17 @@
 package sandbox
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -27,7 +30,7 @@ const (
 	// maxTicks limits the work of one request to about 100 000 events. The rest is done during
 	// later requests.
 	maxTicks = 500
-	// overviewRows is the number of domains, ledger rows and messages in an overview.
+	// overviewRows is the number of domains, ledger rows, messages and refusals in an overview.
 	overviewRows = 20
 )
 
@@ -205,6 +208,11 @@ func (p *process) overview(tx *store.ReadTx, id registry.RegistrarID) (*Overview
 		o.Ledger = append(o.Ledger, *row)
 		return len(o.Ledger) < overviewRows
 	})
+	for _, r := range slices.Backward(p.epp.RelayedRefusals()) {
+		if len(o.Refused) < overviewRows {
+			o.Refused = append(o.Refused, registry.Note{Name: r.Object, At: r.At, Text: fmt.Sprintf("%d to %s: %s", r.Code, cmp.Or(r.Verb, "a frame"), r.Reason)})
+		}
+	}
 	queue := tx.PollQueue(id)
 	for back := range min(queue.Count, overviewRows) {
 		m, found := tx.PollMessage(id, queue.Head+queue.Count-1-back)

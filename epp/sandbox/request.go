@@ -44,6 +44,8 @@ type Overview struct {
 	Domains  []*registry.Domain
 	Ledger   []store.LedgerRow
 	Messages []registry.Note
+	// Refused has the latest commands that were refused since the process started, newest first.
+	Refused []registry.Note
 	// Port, Password and Partner say how to log in: as the registrar, or as the partner, for
 	// transfers.
 	Port     int
