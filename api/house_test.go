@@ -39,17 +39,24 @@ func TestStoryOldMailboxIsNamed(t *testing.T) {
 	s := newSite(t, 1)
 	staff := s.as("operator")
 	s.run("registrar create nic --house --name Registry --tld example")
-	for _, id := range []string{"holder", "helper", "payer"} {
-		s.run("house create contact " + id + " --name Jane --city Oslo --cc NO --email jane@old.invalid")
+	for id, name := range map[string]string{"holder": "Jane", "second": "Jane", "locked": "Jane", "helper": "Hal", "payer": "Pat"} {
+		s.run("house create contact " + id + " --name " + name + " --city Oslo --cc NO --email jane@old.invalid")
 	}
 	s.run("epp create contact foreign --name Jane --city Oslo --cc NO --email jane@old.invalid")
 	s.run("house create domain bakery.example --registrant holder --contact tech:helper")
+	s.run("house create domain mill.example --registrant second")
+	s.run("house update contact locked --add-status clientUpdateProhibited")
 
 	said := s.run("house update contact holder --email jane@new.invalid --correction")
 	const named = "the old e-mail address keeps the rights of the contact "
-	if strings.Count(said, named) != 2 ||
+	if !strings.Contains(said, "also corrected: the contact second (mill.example)") || !strings.Contains(said, "NOT corrected: the contact locked") {
+		t.Errorf("want what became of Jane's other contacts:\n%s", said)
+	}
+	s.run("house update contact locked --rem-status clientUpdateProhibited")
+	s.run("house delete contact locked")
+	if strings.Count(said, named) != 3 || !strings.Contains(said, named+"locked") ||
 		!strings.Contains(said, named+"helper (bakery.example)") || !strings.Contains(said, named+"payer (used by no name)") {
-		t.Errorf("want the two other contacts of the house registrar:\n%s", said)
+		t.Errorf("want the locked contact and those of the two other customers:\n%s", said)
 	}
 	same := staff.call("PATCH /v1/contacts/helper", `{"email": "jane@old.invalid", "voice": "+47.22334455"}`).is(200)
 	staff.call("PATCH /v1/contacts/helper", `{"email": "jane@new.invalid"}`).is(200, `{"contacts_at_old_email": ["payer"]}`)

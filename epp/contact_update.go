@@ -5,9 +5,7 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
-	"cadastre/query/person"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // contactUpdate is <update> of a contact (RFC 5733 section 3.2.4).
@@ -31,42 +29,7 @@ func (c *call) contactUpdate(ctx context.Context, q *eppxml.ContactUpdate) (*com
 	if changesNoContact(command) {
 		return nil, errEmptyUpdate()
 	}
-	warnings, err := c.warningsOfOldMailbox(ctx, command)
-	if err != nil {
-		return nil, err
-	}
-	a, err := c.transform(ctx, &fsmpb.Command{Body: &fsmpb.Command_ContactUpdate{ContactUpdate: command}})
-	if err != nil {
-		return nil, err
-	}
-	a.extValues = append(a.extValues, warnings...)
-	return a, nil
-}
-
-// warningsOfOldMailbox names the contacts through which an e-mail address that staff replace keeps
-// its rights. Only staff get them, since they may be other customers'.
-func (c *call) warningsOfOldMailbox(ctx context.Context, update *fsmpb.ContactUpdate) (warnings []eppxml.ExtValue, err error) {
-	if c.person == nil || c.person.Staff == "" || update.Email == nil {
-		return nil, nil
-	}
-	err = c.view(ctx, func(tx *store.ReadTx) error {
-		old, found := tx.Contact(registry.ContactID(update.GetId()))
-		if !found {
-			return nil // refused when it is applied
-		}
-		for _, other := range person.AtOldMailbox(tx, old, update.GetEmail()) {
-			warnings = append(warnings, eppxml.ExtValue{
-				Value: eppxml.Value{NS: eppxml.NSContact, Name: "id", Text: string(other.ID)},
-				Reason: "the old e-mail address keeps the rights of the contact " + person.WithNames(tx, other.ID) +
-					"; if the mailbox is lost, correct it too",
-			})
-		}
-		return nil
-	})
-	if len(warnings) == person.MaxAtOldMailbox {
-		warnings[len(warnings)-1].Reason += ", and search for the old address to find any further contacts"
-	}
-	return warnings, err
+	return c.updateContact(ctx, command)
 }
 
 func (c *call) fillContactChange(command *fsmpb.ContactUpdate, change *eppxml.ContactChg) error {

@@ -72,6 +72,7 @@ func (d consoleEPPService) Activity(ctx context.Context, id registry.RegistrarID
 // houseOrder answers a frame that a member of staff sends for the house registrar.
 func (n *node) houseOrder(ctx context.Context, house registry.RegistrarID, staff string, order *clusterpb.HouseOrderRequest) ([]byte, *fsmpb.Result) {
 	person := &epp.Person{Registrar: house, Staff: staff, Reason: order.GetReason(), IsCorrection: order.GetIsCorrection()}
+	person.CorrectsCustomer = order.GetIsCorrection()
 	response := n.desk.Exchange(ctx, person, order.GetFrame())
 	return response, person.Result
 }
