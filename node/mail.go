@@ -29,6 +29,7 @@ func (n *node) openMail() error {
 		return nil
 	}
 	from, _, err := c.addresses()
+	from.Name = cmp.Or(from.Name, n.cfg.Portal.Name)
 	n.mailTransport.Set(c.transport())
 	n.mailer = &mail.Mailer{
 		NodeID: n.cfg.NodeID, Transport: &n.mailTransport, From: from, Language: cmp.Or(c.Language, "en"), TemplateDir: c.TemplateDir,

@@ -23,9 +23,7 @@ func describeDetails(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 			[]string{strings.TrimSpace(p.PostalCode + " " + p.City), p.StateProvince, p.CountryCode})
 	}
 	lines = append(lines, strings.Replace(c.Voice.Number, ".", " ", 1), c.Email, c.AdditionalEmail.Address)
-	item := Item{Name: n.Subject, Lines: slices.DeleteFunc(lines, func(line string) bool { return line == "" }), language: tld.Policy.MailLanguage}
-	if s.Portal != "" {
-		item.Link = s.Portal + "data"
-	}
+	item := Item{Name: n.Subject, Lines: slices.DeleteFunc(lines, func(line string) bool { return line == "" }), tldLanguage: tld.Policy.MailLanguage}
+	item.Link = s.sitePage("data")
 	return item, true
 }

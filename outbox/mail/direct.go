@@ -1,7 +1,6 @@
 package mail
 
 import (
-	"cmp"
 	"time"
 
 	"cadastre/fsm/billing"
@@ -37,13 +36,14 @@ type BilledName struct {
 }
 
 // directKinds returns the kinds of notice for direct customers, who buy from the house registrar,
-// and the kind that tells staff about their names.
+// and the kinds that tell staff about their names and invoices.
 func directKinds() []kind {
 	return []kind{
 		{name: registry.NoticePayment, isAlone: true, daily: maxDailyToOthers, isCostly: true, describe: describePayment},
 		{name: registry.NoticeCredit, isAlone: true, daily: maxDailyToOthers, isCostly: true, describe: describeCredit},
 		{name: registry.NoticeReceipt, isAlone: true, daily: maxDailyToOthers, isCostly: true, describe: describeReceipt},
 		{name: "held_names", isAlone: true, find: findHeldNames, describe: describeHeldNames},
+		{name: "fonts", find: findUnprintable, describe: describeUnprintable},
 	}
 }
 
@@ -65,9 +65,9 @@ func whyWithheld(tx *store.ReadTx, n *registry.Notice, p *registry.PaymentReques
 func (s *Sender) aboutRequest(tx *store.ReadTx, n *registry.Notice, p *registry.PaymentRequest) Item {
 	item := Item{Name: string(p.Items[0].Name), Reference: p.Reference, IsDirect: true, language: p.Language, withheld: whyWithheld(tx, n, p)}
 	if tld, found := tx.TLDOf(p.Items[0].Name); found {
-		item.language = cmp.Or(p.Language, tld.Policy.MailLanguage)
+		item.tldLanguage = tld.Policy.MailLanguage
 		if tld.Policy.PortalEnabled && p.Contact != "" {
-			item.Link = s.Portal
+			item.Link = s.sitePage("payments", p.Reference)
 		}
 	}
 	return item
@@ -148,6 +148,9 @@ func describeReceipt(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 		return Item{}, false
 	}
 	item := s.aboutRequest(tx, n, p)
+	if item.Link != "" {
+		item.Link = s.sitePage("payments")
+	}
 	item.Name, item.Amount, item.IsOver = i.Number, i.Gross().Abs().FormatWithCurrency(i.Currency), i.Corrects != ""
 	for _, sold := range i.Direct.Items {
 		if d, found := tx.Domain(sold.Name); found {

@@ -43,3 +43,18 @@ func describeHeldNames(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, b
 	}
 	return item, slices.Contains(invoice.MailedBookkeepers(tx), n.Recipient) && len(item.Lines) > 0
 }
+
+// findUnprintable returns an occasion for each bookkeeper and each document that was mailed with letters missing.
+func findUnprintable(s *Sender, tx *store.ReadTx) (found []occasion) {
+	for _, number := range s.unprintable {
+		for _, recipient := range invoice.MailedBookkeepers(tx) {
+			found = append(found, occasion{recipient, number, number})
+		}
+	}
+	s.unprintable = nil
+	return found
+}
+
+func describeUnprintable(_ *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
+	return Item{Name: n.Subject}, slices.Contains(invoice.MailedBookkeepers(tx), n.Recipient)
+}

@@ -71,6 +71,18 @@ func TestMailToADirectCustomer(t *testing.T) {
 	}
 }
 
+// The name has a rare Chinese character, which only fonts for scholars have.
+func TestBookkeeperHearsOfMissingLetters(t *testing.T) {
+	w := newWorld(t, billedDirectly)
+	w.billCustomers()
+	w.must(`operator "person_set": {"name": "fiona", "roles": [%d]}`, registry.FinanceRole)
+	w.must(`fiona "mail_set": {"recipient": "staff:fiona", "address": "fiona@nic.example"}`)
+	w.holder("jane", "Jane \U0002A6A5", "jane@mail.test", "one.example")
+	reference := regexp.MustCompile(`RF\d+`).FindString(w.mails(340*day, 1)[0].Body)
+	has(t, w.mails(0, 1)[0], "fiona@nic.example", "letters missing", reference)
+	w.mails(time.Hour, 0)
+}
+
 func TestLoginLinkWaitsForOnePaymentRequestAtMost(t *testing.T) {
 	w := newWorld(t, billedDirectly)
 	w.billCustomers()

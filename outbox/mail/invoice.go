@@ -59,6 +59,7 @@ func (s *Sender) filesOf(d *invoice.InvoiceDocument) ([]Attachment, error) {
 	content, missing, err := pdf.NewPrinter().Print(d)
 	if len(missing) > 0 {
 		s.Log.Warn("an invoice has characters for which this node has no font", "invoice", d.FileName())
+		s.unprintable = append(s.unprintable, d.FileName())
 	}
 	files := []Attachment{{Name: d.FileName() + ".pdf", ContentType: "application/pdf", Data: content}}
 	if d.Bill == nil {

@@ -80,6 +80,7 @@ func (k *kind) addresseeOf(tx *store.ReadTx, n *registry.Notice) (to addressee) 
 		// The ticks of an erasure may not have reached the history yet.
 		if c, found := tx.AddresseeOf(n); found && !tx.IsErased(c.ROID) {
 			to = addresseeOfContact(c)
+			to.language = languageOfCustomer(tx, c)
 			if core.HasWrongEmail(tx, c) {
 				to.Name = ""
 			}

@@ -144,6 +144,9 @@ func (m *Mailer) write(t templates, kind, language string, to Mailbox, items []I
 	if isToPublic := data.locale.Zone != nil; isToPublic && len(items) > 1 {
 		listing.SortAsWritten(listing.NewAlphabet(mail.language), data.Items, func(item Item) string { return item.Name })
 	}
+	if kind == registry.NoticeChanged {
+		foldRepeats(data.Items)
+	}
 	for i, item := range data.Items {
 		if len(item.Payment.Names) > 1 {
 			alphabet := listing.NewAlphabet(mail.language)

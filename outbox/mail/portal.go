@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/url"
 	"slices"
-	"strings"
 	"time"
 
 	"cadastre/fsm/house"
@@ -25,6 +24,8 @@ func portalKinds() []kind {
 		{name: registry.NoticeDetails, describe: describeDetails},
 		{name: registry.NoticeChanged, isUrgent: true, daily: maxDailyToOthers, causedBy: changingContact, describe: describeChange},
 		{name: registry.NoticeOutcome, isAlone: true, isUrgent: true, daily: maxDailyToOthers, causedBy: changingContact, describe: describeOutcome},
+		{name: registry.NoticeReceived, isUrgent: true, describe: describeNewHolder},
+		{name: registry.NoticeGiven, isUrgent: true, describe: describeNewHolder},
 		{name: registry.NoticeApply, isAlone: true, isPrompt: true, daily: 2 * maxDailyToContact, describe: describeRequest},
 		{name: registry.NoticeHandover, isAlone: true, isPrompt: true, daily: 2 * maxDailyToContact, describe: describeRequest},
 		{name: registry.NoticeApplied, isAlone: true, isPrompt: true, daily: maxDailyToOthers, describe: describeRequest},
@@ -52,19 +53,18 @@ func (s *Sender) rest(ctx context.Context, seen time.Time) error {
 }
 
 // withLink has the item's Link lead to a page of the site, with a new secret.
-func (s *Sender) withLink(item Item, path, id string) Item {
+func (s *Sender) withLink(item Item, path string, query url.Values) Item {
 	if s.Portal == "" {
 		item.fault = errors.New("this node's configuration has no portal.base_url")
 	}
-	item.linkWithoutSecret = s.Portal + path + "?" + url.Values{"id": {id}, "lang": {item.language}}.Encode() + "&code="
+	item.linkWithoutSecret = s.Portal + path + "?" + query.Encode() + "&code="
 	return item
 }
 
 func describeLogin(s *Sender, _ *store.ReadTx, n *registry.Notice) (Item, bool) {
 	_, id := n.Recipient.Parts()
-	_, language, _ := strings.Cut(n.Key, "/")
-	item := Item{Until: n.QueuedAt.Add(registry.LoginLinkLife), language: language}
-	return s.withLink(item, "enter", id), s.now().Before(item.Until)
+	item := Item{Until: n.QueuedAt.Add(registry.LoginLinkLife), language: languageOfLogin(n)}
+	return s.withLink(item, "enter", url.Values{"id": {id}, "lang": {item.language}}), s.now().Before(item.Until)
 }
 
 func changingContact(_ *store.ReadTx, n *registry.Notice) string {
@@ -78,22 +78,6 @@ func kindOfRequest(tx *store.ReadTx, n *registry.Notice) string {
 		return string(r.Kind)
 	}
 	return ""
-}
-
-// describeChange describes a change to a name. The name may be gone by now, or have another holder.
-func describeChange(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
-	change, isKnown := registry.ParseSiteChange(n.Key)
-	item := Item{
-		Name: n.Subject, Lines: change.Parts, Text: string(change.By), IsOver: !change.IsPending, State: string(change.Outcome), Date: n.QueuedAt, Link: s.Portal,
-	}
-	item.EndsCode, item.RejectsTransfer = slices.Contains(change.Parts, registry.ChangeCodeEnded), slices.Contains(change.Parts, registry.ChangeTransferRejected)
-	item.Lines = slices.DeleteFunc(item.Lines, func(part string) bool {
-		return part == registry.ChangeCodeEnded || part == registry.ChangeTransferRejected
-	})
-	if tld, found := tx.TLDOf(registry.DomainName(n.Subject)); found {
-		item.language = tld.Policy.MailLanguage
-	}
-	return item, isKnown
 }
 
 // describeOutcome tells a contact of an offer or an order, or an applicant of a registration that has failed.
@@ -116,10 +100,14 @@ func describeRequest(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 	}
 	switch n.Kind {
 	case registry.NoticeApply:
-		return s.withLink(item, "confirm", r.ID), r.State == registry.RequestUnconfirmed
+		return s.withLink(item, "confirm", url.Values{"id": {r.ID}, "lang": {r.Language}}), r.State == registry.RequestUnconfirmed
 	case registry.NoticeHandover:
-		return s.withLink(item, "accept", r.ID), house.IsHandoverValid(tx, r)
+		// The mail is in the giver's language, and the page follows the recipient's browser.
+		return s.withLink(item, "accept", url.Values{"id": {r.ID}}), house.IsHandoverValid(tx, r)
 	case registry.NoticeApplied:
+		if tx.FeatureLevel() >= registry.LevelApplicantLogins {
+			item.Link = s.sitePage("names")
+		}
 		if p, found := tx.PaymentRequest(r.Payment); found {
 			return s.withBill(tx, p, item)
 		}
@@ -133,6 +121,10 @@ func describeRequest(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 	default:
 		d, found := tx.Domain(r.Name)
 		item.State, item.Text, item.Link, item.IsOver = string(r.State), r.Reason, s.Portal, !found || !d.Statuses.Has(registry.StatusPendingCreate)
+		if found && r.State == registry.RequestApproved {
+			item.Link = s.sitePage("names", string(r.Name))
+		}
+		item.IsTaken = found && r.State == registry.RequestLapsed
 		if r.Payment != "" && r.Reason != "" { // The request's state now tracks the refund.
 			item.State = string(registry.RequestRefused)
 		}

@@ -25,7 +25,7 @@ func ofName(describe func(*store.ReadTx, *registry.Domain, *Item) bool) func(*Se
 		if !found || !isHolder || !fsmmail.TellsHolders(tx, tld, d.Sponsor, n.Kind) {
 			return Item{}, false
 		}
-		item := Item{Name: string(d.Name), Registrar: registrarName(tx, d.Sponsor), language: tld.Policy.MailLanguage, states: namestate.Of(tx, d)}
+		item := Item{Name: string(d.Name), Registrar: registrarName(tx, d.Sponsor), tldLanguage: tld.Policy.MailLanguage, states: namestate.Of(tx, d)}
 		if r, found := tx.Registrar(d.Sponsor); found {
 			item.RegistrarURL = r.URL
 			item.RegistrarEmail = r.Email
@@ -51,7 +51,7 @@ func ofTransfer(present func(*store.ReadTx, *registry.Domain, *Item) bool) func(
 		}
 		item := Item{
 			Name: n.Subject, Registrar: registrarName(tx, n.Event.Gaining),
-			Text: registrarName(tx, n.Event.Losing), Date: n.Event.Date, language: tld.Policy.MailLanguage,
+			Text: registrarName(tx, n.Event.Losing), Date: n.Event.Date, tldLanguage: tld.Policy.MailLanguage,
 		}
 		if n.Kind == registry.NoticeTransferRequested {
 			d, found := tx.Domain(registry.DomainName(n.Subject))
@@ -59,6 +59,9 @@ func ofTransfer(present func(*store.ReadTx, *registry.Domain, *Item) bool) func(
 				d, found = core.PendingTransferOf(tx, d)
 			}
 			item.Registrar, item.Text, item.IsOver = item.Text, item.Registrar, !found || d.Transfer.Requester != n.Event.Gaining
+			if !item.IsOver {
+				item.Link = s.pageOfName(tx, n)
+			}
 		}
 		return item, true
 	}

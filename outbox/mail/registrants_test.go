@@ -63,7 +63,7 @@ func TestWarningOfATransferNamesTheVariants(t *testing.T) {
 	w.askForTransfer("xn--strae-oqa.example")
 	warning := w.mails(0, 1)[0]
 	has(t, warning, "Transfers of 2 of your domain names were requested", "strasse.example", "straße.example")
-	if strings.Count(warning.Body, "it will be decided by") != 2 {
+	if strings.Count(warning.Body, "it goes ahead on") != 2 {
 		t.Errorf("want both names as pending:\n%s", warning.Body)
 	}
 }

@@ -56,6 +56,8 @@ type Sender struct {
 	certificates map[registry.RegistrarID]time.Time
 	// nextCaseSearch is when overdue cases are next looked for, in registry time.
 	nextCaseSearch time.Time
+	// unprintable has the numbers of the invoices that were mailed with letters missing, until staff's notices are queued.
+	unprintable []string
 	// recent has the times of the last day's mails, by counter. It is nil until it
 	// has been read from the state.
 	recent map[counter][]time.Time
@@ -271,7 +273,8 @@ func (s *Sender) describe(tx *store.ReadTx, k *kind, n *registry.Notice, to addr
 	if to.Address = cmp.Or(item.address, to.Address); !isOwed || to.Address == "" {
 		return described{groupKey: groupKey{counter: counter{lane: lane{kind: k.name}}}}
 	}
-	d := described{groupKey{counter{lane{k.name, to.party}, addressKey(to.Address)}, cmp.Or(item.language, to.language), n.MessageID, ""}, item, to.Mailbox}
+	language := cmp.Or(item.language, to.language, item.tldLanguage)
+	d := described{groupKey{counter{lane{k.name, to.party}, addressKey(to.Address)}, language, n.MessageID, ""}, item, to.Mailbox}
 	if k.isAlone {
 		d.alone = string(n.Recipient) + "\x00" + n.Key
 	}

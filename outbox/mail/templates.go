@@ -63,6 +63,15 @@ type Item struct {
 	// rejected a transfer. They are not among the Lines, because a template of an earlier release
 	// takes a line that it does not know for a deletion.
 	EndsCode, RejectsTransfer bool
+	// IsOwn says that a change on the site was made with the recipient's own login, and IsLeaving that a
+	// transfer of the name is still pending.
+	IsOwn, IsLeaving bool
+	Changes          []Change
+	// OtherNames are the further names that the same change of a contact concerns. Their own items have IsRepeat.
+	OtherNames []string
+	IsRepeat   bool
+	// IsTaken says that an application has lapsed and its name is registered.
+	IsTaken bool
 	// RegistrarURL and RegistrarEmail are what the name's registrar publishes. Each may be empty.
 	RegistrarURL, RegistrarEmail string
 
@@ -77,6 +86,8 @@ type Item struct {
 
 	// address and language, if set, take the place of the recipient's.
 	address, language string
+	// tldLanguage is for a recipient who has no language.
+	tldLanguage string
 	// wantsLink asks for a link that verifies the recipient's address.
 	wantsLink bool
 	// linkWithoutSecret, if set, becomes Link, with a new secret at its end.
@@ -189,6 +200,8 @@ func parseTemplate(name, content string, hasSubject bool) (*template.Template, e
 	full.RegistrarURL = "u"
 	full.RegistrarEmail = "e"
 	full.IsDirect = true
+	full.Changes = []Change{{Part: "email", Before: "b", After: "a"}}
+	full.OtherNames = []string{"b.example"}
 	full.Payment = Payment{Payee: "p", IBAN: "i", BIC: "b", Link: "l", Covered: "1", Names: []BilledName{{Name: "a.example", Years: 2}}}
 	for _, items := range [][]Item{{full}, {full, {}}} {
 		var out strings.Builder
@@ -245,6 +258,11 @@ func (t templates) fill(kind, language string, data *letter) (subject, body stri
 		data.MayRepeat = data.MayRepeat || item.mayRepeat
 		item.Name, item.Registrar, item.Text = oneLine(item.Name, maxValueChars), oneLine(item.Registrar, maxValueChars), oneLine(item.Text, maxValueChars)
 		item.RegistrarURL, item.RegistrarEmail = oneLine(item.RegistrarURL, maxValueChars), oneLine(idn.DisplayText(item.RegistrarEmail), maxValueChars)
+		item.Changes = slices.Clone(item.Changes)
+		for j := range item.Changes {
+			c := &item.Changes[j]
+			c.Before, c.After = oneLine(idn.DisplayText(c.Before), maxValueChars), oneLine(idn.DisplayText(c.After), maxValueChars)
+		}
 		item.Lines = slices.Clone(item.Lines)
 		for j, line := range item.Lines {
 			item.Lines[j] = oneLine(idn.DisplayText(line), maxValueChars)
