@@ -235,7 +235,7 @@ func TestPages(t *testing.T) {
 		"/":                                {200, []string{`<label><span>Domain name`, `action="/lookup"`, `<html lang="en">`}},
 		"/lookup?name=one.example":         {200, []string{"Withheld for privacy</dt><dd><bdi>Full name, Organisation, Street and number, Postal code, City, Telephone, E-mail address", "Registered, with nothing pending", "ns1.one.example", "abuse@example.net", "BE"}},
 		"/lookup?name=B%C3%BCcher.example": {200, []string{"bücher.example", "xn--bcher-kva.example", "None: the name does not work"}},
-		"/lookup?name=held.example":        {200, []string{"clientHold: Taken out of the DNS on purpose"}},
+		"/lookup?name=held.example":        {200, []string{"the name does not work at present. (clientHold)"}},
 		"/lookup?name=absent.example":      {404, []string{"absent.example is not registered here.", "It is available."}},
 		"/lookup?name=www.a.one.example":   {404, []string{`www.a.one.example belongs to one.example.`, `<a href="/lookup?name=one.example">Look up one.example</a>`}},
 		"/lookup?name=elsewhere.test":      {404, []string{"This registry has the names under .example, .thin."}},

@@ -59,7 +59,6 @@ func (v *visit) frameAtRDAP(f *frame) {
 	if f.Logo != "" {
 		f.Logo = v.rdapRoot + s.assets.logo
 	}
-	f.Menu = nil
 	if s.cfg.SiteURL != "" && v.isOn {
 		f.Menu = []link{{Text: v.text("site.home"), URL: s.cfg.SiteURL + "?lang=" + v.language}}
 	}

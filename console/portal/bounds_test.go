@@ -3,6 +3,7 @@ package portal
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"testing"
 
 	"cadastre/query/listing"
@@ -24,7 +25,10 @@ func TestContactsElsewhereLockNobodyOut(t *testing.T) {
 	w.crowd("bert@mail.test", 1010)
 	bert := w.as("bert")
 	bert.get("/names").is(http.StatusOK, "bert.example", "more contacts than this site can list")
-	bert.get("/data?after=a-1005").is(http.StatusOK, "a-1009", "Mx <b>bert</b>")
+	bert.get("/data?after=a-1005").is(http.StatusOK, "Mx <b>bert</b>")
+	if body := bert.get("/data?after=a-1005").Body.String(); !strings.Contains(body, "/data/a-1009/erasure") {
+		t.Errorf("the last contact cannot ask for erasure: %s", body)
+	}
 
 	for n := 0; n < 1010; n += 5 { // now only names of a TLD without the site use them
 		contacts := ""

@@ -6,6 +6,7 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
+	"cadastre/fsm/core"
 	"cadastre/query/disclose"
 	"cadastre/registry"
 	"cadastre/registry/idn/unicode15"
@@ -41,12 +42,12 @@ func showContacts(v *visit) (*page, error) {
 	present := section{Text: v.texts("contacts.about")}
 	err := v.view(func(tx *store.ReadTx) error {
 		for _, link := range v.domain.Contacts {
-			entry := item{Title: string(link.ID), Lines: []string{v.roleText(link.Role)}, Form: &form{
+			entry := item{Title: v.text("contacts.foreign"), Lines: []string{v.roleText(link.Role)}, Form: &form{
 				Action: v.namePath("contacts"), Button: v.text("contacts.remove"), IsHarmful: true,
 				Fields: []field{hidden("remove", string(link.Role)+":"+string(link.ID))},
 			}}
 			if c, found := tx.Contact(link.ID); found && c.Sponsor == v.domain.Sponsor {
-				entry.Title, entry.Lines = postalOf(c).Name, append(entry.Lines, c.MailAddress(), string(c.ID))
+				entry.Title, entry.Lines = postalOf(c).Name, append(entry.Lines, c.MailAddress())
 			}
 			present.Items = append(present.Items, entry)
 		}
@@ -84,5 +85,21 @@ func (v *visit) newContact() (*eppxml.ContactCreate, error) {
 	if voice != "" {
 		create.Voice = &eppxml.Phone{Number: voice}
 	}
+	if err := v.requireNewInRole(create.Email, registry.ContactRole(v.value("role"))); err != nil {
+		return nil, err
+	}
 	return create, policy.CheckContactCount(v.tld, len(v.domain.Contacts)+1)
+}
+
+// requireNewInRole refuses an e-mail address that has the role already.
+func (v *visit) requireNewInRole(address string, role registry.ContactRole) error {
+	return v.view(func(tx *store.ReadTx) error {
+		for _, link := range v.domain.Contacts {
+			c, found := tx.Contact(link.ID)
+			if found && link.Role == role && core.ActsFor(c, v.domain.Sponsor) && tx.AddressKey(c) == tx.AddressKeyOf(address) {
+				return v.invalid("email", "contacts.twice", "email", address)
+			}
+		}
+		return nil
+	})
 }

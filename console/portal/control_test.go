@@ -133,7 +133,13 @@ func TestHolderRejectsATransfer(t *testing.T) {
 		t.Errorf("the administrative contact gets %v", err)
 	}
 	holder := w.as("holder")
-	holder.get(shop).is(http.StatusOK, "Transfer to another registrar")
+	for _, path := range []string{"/names", shop, shop + "/code"} {
+		holder.get(path).is(http.StatusOK, "unless you reject the transfer", "Reject the transfer").lacks("Make a code")
+	}
+	w.as("tech").get(shop).is(http.StatusOK, "unless the transfer is rejected").lacks("Reject the transfer")
+	w.mail("holder@mail.test", "A transfer of shop.example was requested", "To reject it: "+siteURL+shop)
+	holder.post(shop+"/code", "end", "yes")
+	w.mail("holder@mail.test", "The transfer code was ended", "still under way")
 	holder.get(shop+"/transfer").is(http.StatusOK, "reg-a has asked to take over this name")
 	holder.post(shop + "/transfer").leadsTo(shop + "?done=rejected")
 	holder.post(shop+"/transfer").is(http.StatusUnprocessableEntity, "No transfer of this name is under way.")

@@ -97,6 +97,7 @@ func (v *visit) errorPage(err error) *page {
 			{Form: v.sameForm()},
 		}}
 	case errors.Is(err, errLogIn):
+		v.keepWantedPage()
 		return seeOther("/login")
 	}
 	f := v.failureOf(err)

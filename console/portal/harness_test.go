@@ -46,6 +46,8 @@ type world struct {
 	t       *testing.T
 	server  *Server
 	mailDir string
+	// transport takes the mail. It writes to mailDir unless a test sets another.
+	transport mail.Transport
 	// ahead is how far the clock was moved; writes counts the commands of the site.
 	ahead, writes, clients atomic.Int64
 	log                    lockedLog
@@ -92,7 +94,7 @@ func (w *world) Propose(ctx context.Context, c *fsmpb.Command) (*fsmpb.Result, e
 	return w.Registry.Propose(ctx, c)
 }
 
-func newWorld(t *testing.T) *world {
+func newWorld(t *testing.T, setups ...func(*world)) *world {
 	t.Parallel()
 	w := &world{Registry: logtest.New(t), t: t, mailDir: t.TempDir()}
 	w.Must(`staff registrar_create {"id": "nic", "name": "Front desk", "roid": "RN", "currency": "EUR", "tlds": ["example", "other"], "house": true}`)
@@ -107,6 +109,10 @@ func newWorld(t *testing.T) *world {
 	w.Must(`nic domain_create {"name": "shop.example", "registrant": "holder", "contacts": [{"role": "admin", "id": "admin"}, {"role": "tech", "id": "tech"}, {"role": "billing", "id": "billing"}]}`,
 		`nic domain_create {"name": "bert.example", "registrant": "bert"}`,
 		`reg-a domain_create {"name": "far.example", "registrant": "holder-far"}`, `reg-a domain_create {"name": "far.other", "registrant": "holder-far"}`)
+	w.transport = mail.Directory(w.mailDir)
+	for _, setup := range setups {
+		setup(w)
+	}
 	w.start()
 	return w
 }
@@ -128,7 +134,7 @@ func (w *world) start() {
 	})
 	must(w.t, err)
 	sender := &mail.Sender{
-		Mailer: &mail.Mailer{Transport: mail.Directory(w.mailDir), From: mail.Mailbox{Address: "notices@nic.example"}, Portal: siteURL + "/", Interval: 5 * time.Millisecond, Log: logger},
+		Mailer: &mail.Mailer{Transport: w.transport, Texts: w.server.catalogue, From: mail.Mailbox{Name: "Example Registry", Address: "notices@nic.example"}, Portal: siteURL + "/", Interval: 5 * time.Millisecond, Log: logger},
 		Store:  w.Store, Cluster: w.Registry, Now: w.now, Certificates: func(context.Context) map[registry.RegistrarID]time.Time { return nil },
 	}
 	var running sync.WaitGroup

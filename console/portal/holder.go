@@ -8,7 +8,6 @@ import (
 	"cadastre/epp/orders"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
-	"cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/registry/policy"
@@ -42,22 +41,22 @@ func showCode(v *visit) (*page, error) {
 		if v.domain.AuthInfo.IsSet(tx.ValidityTime()) || slices.ContainsFunc(tx.ContactsWithCode(v.domain), opens) {
 			p.Sections = append(p.Sections, section{Text: v.texts("code.open"), Form: &form{Button: v.text("code.end"), Fields: []field{hidden("end", "yes")}}})
 		}
+		if alert := v.transferAlert(tx, v.domain); alert != nil { // no code can be made now, and ending one does not stop the transfer
+			alert[0].Text = append(alert[0].Text, v.text("code.too_late"))
+			p.Sections = append(alert, p.Sections[1:]...)
+		}
 		return nil
 	})
 }
 
 func showTransfer(v *visit) (*page, error) {
-	s := section{Text: v.texts("transfer.none")}
-	err := v.view(func(tx *store.ReadTx) error {
-		if asked, isPending := core.PendingTransferOf(tx, v.domain); isPending {
-			t := asked.Transfer
-			s.Text = []string{v.text("transfer.open", "registrar", registrarFacts(tx, t.Requester)[0], "date", v.date(t.ActAt)), v.text("transfer.about")}
-			s.Form = &form{Button: v.text("transfer.reject")}
-			v.tellOfVariants(tx, &s, v.domain.Name)
+	p := v.namePage("transfer.title", section{Text: v.texts("transfer.none")})
+	return p, v.view(func(tx *store.ReadTx) error {
+		if alert := v.transferAlert(tx, v.domain); alert != nil {
+			p.Sections = alert
 		}
 		return nil
 	})
-	return v.namePage("transfer.title", s), err
 }
 
 // rejectTransfer rejects the transfer of the name, or that of the variant which would take it along.
@@ -84,16 +83,23 @@ func showHandover(v *visit) (*page, error) {
 	email.Complete = "off"
 	s := section{Text: v.texts("handover.about"), Form: &form{Button: v.text("handover.send"), IsHarmful: true, Fields: []field{email}}}
 	err := v.view(func(tx *store.ReadTx) error {
-		if offer := tx.HandoverOf(v.domain.Name); offer != nil && house.IsHandoverValid(tx, offer) {
-			s = section{
-				Text: []string{v.text("handover.open", "email", offer.Address, "date", v.date(offer.EndsAt))},
-				Form: &form{Button: v.text("handover.withdraw"), Fields: []field{hidden("withdraw", offer.ID)}},
-			}
+		if v.isOwnAddress(tx) {
+			s.Form.Fields = append(s.Form.Fields, field{Name: "shared", Type: "checkbox", Value: "yes", Label: v.text("handover.shared")})
 		}
 		v.tellOfVariants(tx, &s, v.domain.Name)
+		if alert := v.offerAlert(tx, v.domain); alert != nil {
+			s = alert[0]
+		}
 		return nil
 	})
 	return v.namePage("handover.title", s), err
+}
+
+// isOwnAddress reports whether the form's e-mail address is the visitor's. That is a slip unless another holder,
+// such as their company, shares the mailbox.
+func (v *visit) isOwnAddress(tx *store.ReadTx) bool {
+	address, err := v.parseAddress("email")
+	return err == nil && tx.AddressKeyOf(address) == v.session.Address()
 }
 
 func handOver(v *visit) error {
@@ -101,6 +107,15 @@ func handOver(v *visit) error {
 		return v.withdraw(id)
 	}
 	address, err := v.parseAddress("email")
+	if err != nil {
+		return err
+	}
+	err = v.view(func(tx *store.ReadTx) error {
+		if v.isOwnAddress(tx) && v.value("shared") == "" {
+			return v.invalid("email", "handover.own")
+		}
+		return nil
+	})
 	if err != nil {
 		return err
 	}
@@ -157,9 +172,46 @@ func showAccepted(v *visit) (*page, error) {
 }
 
 func showDeletion(v *visit) (*page, error) {
-	return v.namePage("delete.title", section{Warning: v.text("delete.warning"), Form: &form{Button: v.text("delete.title"), IsHarmful: true, Fields: []field{
+	p := v.namePage("delete.title", section{Warning: v.text("delete.warning"), Form: &form{Button: v.text("delete.title"), IsHarmful: true, Fields: []field{
 		{Name: "again", Label: v.text("delete.again", "name", idn.Display(string(v.domain.Name))), IsRequired: true},
-	}}}), nil
+	}}})
+	return p, v.view(func(tx *store.ReadTx) error {
+		if names := dependentsOf(tx, v.domain); len(names) > 0 {
+			s := section{Urgent: v.text("delete.dependents")}
+			for _, name := range names[:min(len(names), maxDependentsShown)] {
+				s.Items = append(s.Items, item{Title: idn.Display(string(name))})
+			}
+			if len(names) > maxDependentsShown {
+				s.Items = append(s.Items, item{Title: v.text("site.more")})
+			}
+			p.Sections = slices.Insert(p.Sections, 0, s)
+		}
+		return nil
+	})
+}
+
+// maxDependentsShown keeps the button of a deletion within reach. maxServersRead is more name servers than lie in
+// any name but a hoster's.
+const maxDependentsShown, maxServersRead = 20, 100
+
+// dependentsOf returns the other names that use a name server in the domain. It stops above maxDependentsShown.
+func dependentsOf(tx *store.ReadTx, d *registry.Domain) (names []registry.DomainName) {
+	servers := tx.SubordinateHosts(d.Name, maxServersRead)
+	for _, h := range d.HostAttributes {
+		if h.Name == d.Name || h.Name.IsBelow(d.Name) {
+			servers = append(servers, h.Name)
+		}
+	}
+	for _, server := range servers {
+		tx.EachUser(registry.ObjectLink{Kind: registry.KindHost, ID: string(server)}, func(user registry.DomainName) bool {
+			if user != d.Name && !slices.Contains(names, user) {
+				names = append(names, user)
+			}
+			return len(names) <= maxDependentsShown
+		})
+	}
+	slices.Sort(names)
+	return names
 }
 
 func deleteName(v *visit) error {

@@ -48,6 +48,8 @@ func TestNotAvailableSaysWhy(t *testing.T) {
 	} {
 		w.client().get("/?q="+url.QueryEscape(typed)).is(http.StatusOK, "Not available", want)
 	}
+	w.client().get("/lookup?name=police.example").is(http.StatusNotFound, "has reserved it")
+	w.setPolicy(func(p *registry.TLDPolicy) { p.PortalApplications = false })
 	w.client().get("/lookup?name=police.example").is(http.StatusNotFound, "A registrar can tell you").lacks("reserved")
 }
 

@@ -69,13 +69,16 @@ func eachContactOf(ctx context.Context, tx *store.ReadTx, address registry.Addre
 	return ctx.Err()
 }
 
-// firstContactOf returns the first contact with the e-mail address that the site serves, or nil if
-// there is none.
+// firstContactOf returns the first contact with the e-mail address that the site serves, or else the
+// applicant with that address, or nil.
 func firstContactOf(ctx context.Context, tx *store.ReadTx, address registry.AddressKey) (first *registry.Contact, err error) {
 	err = eachContactOf(ctx, tx, address, func(*registry.Contact) bool { return true }, func(c *registry.Contact) bool {
 		first = c
 		return false
 	})
+	if first == nil {
+		first = house.Applicant(tx, address)
+	}
 	return first, err
 }
 
@@ -303,7 +306,7 @@ func answerEntered(v *visit, _ *fsmpb.Result) (*page, error) {
 		return nil, err
 	}
 	v.setCookie(sessionCookie, hex.EncodeToString(address[:])+"."+v.secret("session"))
-	return seeOther("/names"), nil
+	return seeOther(v.wantedPage()), nil
 }
 
 func logOut(v *visit) error {

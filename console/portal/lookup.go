@@ -7,8 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/fsm/house"
 	"cadastre/query/lookup"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 // maxLookupBytes limits the text to look up. It is enough for a pasted URL.
@@ -72,9 +74,16 @@ func (v *visit) lookupPage(name registry.DomainName, isAddress bool) (*page, err
 	case name == "":
 	case a.Domain == nil || (a.Registrable != name && !isAddress):
 		// somebody who pastes an address means the registered domain, not the host name in it
-		p.Status, p.Sections = http.StatusNotFound, append(p.Sections, v.notRegistered(a, name))
+		absent := v.notRegistered(a, name)
+		if a.TLD != nil && a.Registrable == name && name != a.TLD.Name {
+			if err := v.tellOfSale(&absent, name); err != nil {
+				return nil, err
+			}
+		}
+		p.Status, p.Sections = http.StatusNotFound, append(p.Sections, absent)
 	default:
 		p.Sections = append(p.Sections, v.publicDomain(a)...)
+		p.Sections[1].Links = v.linkToSite("report.title", "report", a.Registrable)
 		if a.Registrable != name {
 			p.Sections[1].Text = []string{v.text("lookup.belongs", "name", string(name), "domain", string(a.Registrable))}
 		}
@@ -130,6 +139,46 @@ func (v *visit) notRegistered(a *lookup.Answer, name registry.DomainName) sectio
 		s.Text = append(s.Text, v.whyUnavailable(tld, name, a.Obstacle))
 	}
 	return s
+}
+
+// tellOfSale lets the answer about an unregistered name say what the search says, if the site sells such names.
+func (v *visit) tellOfSale(s *section, name registry.DomainName) error {
+	isSold := false
+	err := v.view(func(tx *store.ReadTx) error {
+		tld, _ := tx.TLDOf(name) // the caller has found it
+		_, isSold = house.TakesApplications(tx, tld)
+		return nil
+	})
+	if err != nil || !isSold {
+		return err
+	}
+	o, err := v.offerOf(name)
+	if err != nil {
+		return err
+	}
+	if o == nil {
+		result, err := v.notOffered(name)
+		s.Text = []string{s.Text[0], result.Lines[1]}
+		return err
+	}
+	s.Text = []string{s.Text[0], v.text("lookup.available"), o.terms[0].Label}
+	if s.Links = v.linkToSite("search.apply", "apply", name); s.Links != nil {
+		s.Links[0].IsMain = true
+	}
+	return nil
+}
+
+// linkToSite returns the link to a form of the site about a name, or nil if the visitor cannot reach the site.
+func (v *visit) linkToSite(key, path string, name registry.DomainName) []link {
+	root, query := "/", url.Values{"name": {string(name)}}
+	if v.rdapRoot != "" {
+		root = v.server.cfg.SiteURL
+		query.Set("lang", v.language)
+	}
+	if root == "" || !v.isOn {
+		return nil
+	}
+	return []link{{Text: v.text(key), URL: root + path + "?" + query.Encode()}}
 }
 
 // lookupNotices says how new the data are, and links to the terms and to where complaints go.

@@ -45,7 +45,7 @@ func (v *visit) statusTexts(a *lookup.Answer) (lines []string) {
 	for _, status := range a.Domain.Statuses {
 		text := v.text("status." + strings.ToLower(strings.TrimPrefix(strings.TrimPrefix(status, "client"), "server")))
 		if !a.OmitsICANN {
-			text = status + ": " + text
+			text += " (" + status + ")"
 		}
 		if !slices.Contains(lines, text) {
 			lines = append(lines, text)

@@ -29,7 +29,7 @@ const (
 
 func nameRoutes() []route {
 	return []route{
-		{Path: "/names", Access: loggedIn, Menu: "names.title", Show: listNames},
+		{Path: "/names", Access: loggedIn, Menu: "names.title", Show: listNames, Submit: withdrawApplication, Answer: leadsTo("/names?done=withdrawn")},
 		{Path: "/names/{name}", Access: anyRole, Show: showName},
 	}
 }
@@ -112,6 +112,8 @@ func listNames(v *visit) (*page, error) {
 		if slices.ContainsFunc(contacts, func(c *registry.Contact) bool { return core.MayConfirmByLink(tx, c) }) {
 			p.Sections = []section{{Warning: v.text("names.confirm"), Links: []link{{Text: v.text("data.title"), URL: "/data"}}}}
 		}
+		applications := v.applicationSections(tx)
+		p.Sections = append(p.Sections, applications...)
 		names, next := v.pageOfNames(tx, contacts, v.value("after"))
 		for _, name := range names {
 			if d, found := tx.Domain(name); found {
@@ -120,12 +122,14 @@ func listNames(v *visit) (*page, error) {
 		}
 		if next != "" {
 			list.Links = []link{{Text: v.text("site.next"), URL: "/names?" + url.Values{"after": {string(next)}}.Encode()}}
+		} else if len(names) == 0 && applications != nil {
+			return nil
 		} else if len(names) == 0 {
 			list.Text = v.texts("names.none")
 		}
+		p.Sections = append(p.Sections, list)
 		return nil
 	})
-	p.Sections = append(p.Sections, list)
 	return p, err
 }
 
@@ -142,13 +146,13 @@ func (v *visit) listedName(tx *store.ReadTx, d *registry.Domain) item {
 	if d.ExpiresAt.Before(tx.Now()) {
 		line = "names.expired_line"
 	}
-	urgent, others := v.states(tx, d)
+	_, others := v.states(tx, d)
 	listed := item{
-		Title: idn.Display(string(d.Name)), URL: pathTo("names", string(d.Name)), Urgent: urgent,
+		Title: idn.Display(string(d.Name)), URL: pathTo("names", string(d.Name)),
 		Lines: append(others, v.text(line, "date", v.date(d.ExpiresAt), "registrar", registrarFacts(tx, d.Sponsor)[0])),
 	}
-	if urgent != "" {
-		listed.Links = v.renewalLinks(v.customerIn(tx), d)
+	if alerts := v.alerts(tx, d); len(alerts) > 0 {
+		listed.Urgent, listed.Warning, listed.Form, listed.Links = alerts[0].Urgent, alerts[0].Warning, alerts[0].Form, alerts[0].Links
 	}
 	return listed
 }
@@ -162,13 +166,13 @@ func expiryLabel(expiry, now time.Time) string {
 }
 
 // states describes the domain's states in the visitor's language. A state is urgent if the name
-// will be lost unless it is renewed or restored.
+// will be lost unless it is renewed or restored. A transfer is left to its alert.
 func (v *visit) states(tx *store.ReadTx, d *registry.Domain) (urgent string, others []string) {
 	all := namestate.Of(tx, d)
 	for i, text := range namestate.InLanguage(v.locale(), all) {
 		if kind := all[i].Kind; kind == namestate.Expired || kind == namestate.Restorable {
 			urgent = text
-		} else {
+		} else if kind != namestate.Transfer {
 			others = append(others, text)
 		}
 	}
@@ -210,30 +214,15 @@ func showName(v *visit) (*page, error) {
 		for _, role := range roles {
 			roleTexts = append(roleTexts, v.text("role."+string(role)))
 		}
-		urgent, states := v.states(tx, d)
+		_, states := v.states(tx, d)
 		about := section{Facts: facts(
 			v.fact("name.state", append(states, v.locks(d)...)...), v.fact("name.registered", v.date(d.CreatedAt)),
 			v.fact(expiryLabel(d.ExpiresAt, tx.Now()), v.date(d.ExpiresAt)),
 			v.fact("name.registrar", registrarFacts(tx, d.Sponsor)...), v.fact("name.role", strings.Join(roleTexts, ", ")),
 			v.fact("servers.title", parts[orders.Servers]...), v.fact("dnssec.title", parts[orders.Signers]...),
 		)}
-		if d.Verification != nil && slices.Contains(roles, disclose.RoleRegistrant) {
-			about.Warning = v.text("name.verify")
-		}
-		actions := v.actions(tx)
-		renewal := v.renewalLinks(v.customerIn(tx), d)
-		if renewal != nil {
-			actions.Text = nil
-		}
-		if urgent == "" {
-			actions.Links = append(renewal, actions.Links...)
-		} else {
-			p.Sections = []section{{Urgent: urgent, Links: renewal}}
-			if renewal == nil {
-				p.Sections[0].Text = v.texts("name.ask_renewal")
-			}
-		}
-		p.Sections = append(p.Sections, about)
+		p.Sections = append(v.alerts(tx, d), about)
+		actions := v.actions(tx, len(p.Sections) == 1)
 		if actions.Text != nil || actions.Links != nil {
 			p.Sections = append(p.Sections, actions)
 		}
@@ -243,7 +232,8 @@ func showName(v *visit) (*page, error) {
 	return p, err
 }
 
-func (v *visit) actions(tx *store.ReadTx) section {
+// actions returns the links to the pages that change the name. isCalm says that no alert has the page's main button.
+func (v *visit) actions(tx *store.ReadTx, isCalm bool) section {
 	s := section{Title: v.text("name.actions")}
 	if v.domain.Phase != registry.PhaseNone {
 		return s // the state shows whether it can be restored
@@ -262,9 +252,10 @@ func (v *visit) actions(tx *store.ReadTx) section {
 			}
 		}
 	}
-	_, isLeaving := core.PendingTransferOf(tx, v.domain)
-	add(v.rights.IsHolder && isLeaving, "transfer")
-	add(true, "servers", "dnssec")
+	add(true, "servers")
+	s.Links[0].IsMain = isCalm && !v.domain.HasNameServers()
+	add(v.customerIn(tx).MayRenew(v.domain), "renew")
+	add(true, "dnssec")
 	add(v.rights.ChangesContacts, "contacts")
 	add(v.rights.IsHolder, "code", "handover", "delete")
 	return s
@@ -281,7 +272,7 @@ func (v *visit) publicData(tx *store.ReadTx, roles []disclose.Role) section {
 				values = append(values, f.Values...)
 			}
 			if slices.Contains(roles, c.Role) {
-				s.Facts = append(s.Facts, v.fact("role."+string(c.Role), append(values, c.Fax.Number, string(c.ID))...))
+				s.Facts = append(s.Facts, v.fact("role."+string(c.Role), append(values, c.Fax.Number, v.publicID(c.ID))...))
 			}
 		}
 	}
@@ -289,6 +280,13 @@ func (v *visit) publicData(tx *store.ReadTx, roles []disclose.Role) section {
 		s.Text = v.texts("name.nothing_public")
 	}
 	return s
+}
+
+func (v *visit) publicID(id registry.ContactID) string {
+	if id == "" {
+		return ""
+	}
+	return v.text("name.public_id", "id", string(id))
 }
 
 // namePage returns a subpage of the page of the domain in the URL path.

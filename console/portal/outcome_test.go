@@ -104,7 +104,7 @@ func TestWhoOrdersHearsOfTheReview(t *testing.T) {
 			w := newReviewingWorld(t)
 			w.as("tech").post(shop+"/servers", "servers", "ns1.hoster.test").leadsTo(shop + "?done=pending")
 			end(w)
-			w.mail("tech@mail.test", "The change of shop.example "+want, "the contact tech")
+			w.mail("tech@mail.test", "The change of shop.example "+want, "that you ordered")
 			w.mail("holder@mail.test", "The change of shop.example "+want)
 		})
 	}

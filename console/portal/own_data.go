@@ -3,8 +3,9 @@ package portal
 import (
 	"encoding/json"
 	"net/url"
+	"slices"
+	"strings"
 
-	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
 	"cadastre/query/contactcopy"
@@ -13,12 +14,13 @@ import (
 	"cadastre/store"
 )
 
-// contactsOfPage is the number of contacts that a page shows.
-const contactsOfPage = 20
+// customersOfPage is the number of customers that a page shows.
+const customersOfPage = 20
 
 func ownDataRoutes() []route {
 	return []route{
 		{Path: "/data", Access: loggedIn, Menu: "data.title", Show: showOwnData},
+		{Path: "/data/{id}/copy", Access: ownContact, Show: showCopy},
 		{Path: "/data/{id}/download", Access: ownContact, Show: download},
 		{Path: "/data/{id}/confirm", Access: ownContact, Submit: confirmAddress, Answer: leadsTo("/data?done=confirmed")},
 		{Path: "/data/{id}/change", Access: ownContact, Show: showDetails, Submit: changeDetails, Answer: answerDetails},
@@ -28,55 +30,75 @@ func ownDataRoutes() []route {
 
 func showOwnData(v *visit) (*page, error) {
 	p := &page{Title: v.text("data.title")}
-	last := section{Text: v.texts("data.about")}
-	err := v.view(func(tx *store.ReadTx) error {
-		var contacts []*registry.Contact
-		after := v.value("after")
-		err := eachContactOf(v.ctx, tx, v.session.Address(), func(c *registry.Contact) bool { return c.ID.Key() > after }, func(c *registry.Contact) bool {
-			contacts = append(contacts, c)
-			return len(contacts) <= contactsOfPage
-		})
-		if err != nil {
-			return err
+	return p, v.view(func(tx *store.ReadTx) error {
+		all, err := v.customers(tx, func(c *registry.Contact) bool { return c.ID.Key() > v.value("after") }, customersOfPage+1)
+		for _, who := range all[:min(len(all), customersOfPage)] {
+			p.Sections = append(p.Sections, v.customerSection(tx, who))
 		}
-		if len(contacts) > contactsOfPage {
-			contacts = contacts[:contactsOfPage]
-			last.Links = []link{{Text: v.text("site.next"), URL: "/data?" + url.Values{"after": {contacts[contactsOfPage-1].ID.Key()}}.Encode()}}
+		if len(all) > customersOfPage {
+			after := url.Values{"after": {all[customersOfPage-1].contacts[0].ID.Key()}}
+			p.Sections = append(p.Sections, section{Links: []link{{Text: v.text("site.next"), URL: "/data?" + after.Encode()}}})
 		}
-		for _, c := range contacts {
-			p.Sections = append(p.Sections, v.contactSection(tx, c))
+		if len(all) == 0 { // an applicant has no contact yet
+			for _, r := range house.ApplicationsOf(tx, v.session.Address()) {
+				p.Sections = append(p.Sections, section{Title: string(r.Name), Facts: v.personFacts(&r.Holder.Postal, r.Holder.Voice, r.Address)})
+			}
 		}
-		return nil
+		return err
 	})
-	p.Sections = append(p.Sections, last)
-	return p, err
 }
 
-func (v *visit) contactSection(tx *store.ReadTx, c *registry.Contact) section {
+func (v *visit) contactFacts(c *registry.Contact) []fact {
 	postal := postalOf(c)
-	path := func(below string) string { return pathTo("data", string(c.ID), below) }
-	s := section{Title: v.text("data.contact", "id", string(c.ID))}
+	return facts(append(v.personFacts(&postal, c.Voice, c.MailAddress()), v.fact("person.id_number", c.Identity.Number))...)
+}
+
+func (v *visit) customerSection(tx *store.ReadTx, who *customer) section {
+	c := who.main
+	s := section{Title: titleOf(c)}
 	confirmed := "data.not_confirmed"
-	if house.MayConfirmAddress(tx, c) {
-		s.Form = &form{Action: path("confirm"), Button: v.text("data.confirm")}
+	if open := who.those(func(c *registry.Contact) bool { return house.MayConfirmAddress(tx, c) }); len(open) > 0 {
+		s.Form = &form{Action: pathTo("data", string(open[0].ID), "confirm"), Button: v.text("data.confirm")}
 	} else if c.Checks.Of(registry.CheckedEmail).State == registry.CheckVerified {
 		confirmed = "data.is_confirmed"
 	}
-	s.Facts = facts(append(v.personFacts(&postal, c.Voice, c.MailAddress()), v.termsFact(c.AcceptedTerms),
-		v.fact("data.confirmed", v.text(confirmed)), v.fact("person.id_number", c.Identity.Number), v.fact("name.registrar", registrarFacts(tx, c.Sponsor)...))...)
+	var terms []registry.AcceptedTerms
+	for _, other := range who.contacts {
+		terms = append(terms, other.AcceptedTerms...)
+	}
+	accepted := v.termsFact(terms)
+	accepted.Values = slices.Compact(slices.Sorted(slices.Values(accepted.Values)))
+	s.Facts = facts(append(v.contactFacts(c), v.fact("data.confirmed", v.text(confirmed)), v.fact("data.names", v.namesUsing(tx, who.contacts...)...),
+		accepted, v.fact("name.registrar", registrarFacts(tx, c.Sponsor)...))...)
+	s.Warning = strings.Join(v.customerWarnings(tx, who), " ")
+	path := func(below string) string { return pathTo("data", string(c.ID), below) }
 	if isEditable(tx, c) {
 		s.Links = []link{{Text: v.text("details.title"), URL: path("change")}}
 	}
-	s.Links = append(s.Links, link{Text: v.text("data.download"), URL: path("download")}, link{Text: v.text("erasure.title"), URL: path("erasure")})
+	erasure := link{Text: v.text("erasure.title"), URL: path("erasure"), IsHarmful: true}
+	if len(erasureRequestsOf(tx, who)) > 0 {
+		erasure = link{Text: v.text("erasure.see"), URL: erasure.URL}
+	}
+	s.Links = append(s.Links, link{Text: v.text("data.copy"), URL: path("copy")}, erasure)
 	return s
 }
 
-// isEditable reports whether the visitor can edit the contact on the site. The contact must belong
-// to the house registrar, must not have an unconfirmed e-mail address, and must have exactly one
-// form of its postal address.
-func isEditable(tx *store.ReadTx, c *registry.Contact) bool {
-	sponsor, found := tx.Registrar(c.Sponsor)
-	return found && sponsor.House && !c.HasUnconfirmedEmail && len(c.Postal) == 1
+// customerWarnings names the names that have other details than those shown, and an open request for erasure.
+func (v *visit) customerWarnings(tx *store.ReadTx, who *customer) (warnings []string) {
+	for _, isFree := range []bool{true, false} {
+		others := who.those(func(c *registry.Contact) bool { return !hasSameDetails(c, who.main) && isChangeable(tx, c) == isFree })
+		key := "data.differs"
+		if !isFree {
+			key = "data.differs_locked"
+		}
+		if names := v.namesUsing(tx, others...); len(names) > 0 {
+			warnings = append(warnings, v.text(key, "names", strings.Join(names, ", ")))
+		}
+	}
+	if asked := erasureRequestsOf(tx, who); len(asked) > 0 {
+		warnings = append(warnings, v.text("erasure.asked", "date", v.date(asked[0].CreatedAt)))
+	}
+	return warnings
 }
 
 func download(v *visit) (*page, error) {
@@ -90,80 +112,74 @@ func download(v *visit) (*page, error) {
 	})
 }
 
+// confirmAddress confirms the e-mail address for all contacts of a customer.
 func confirmAddress(v *visit) error {
-	return v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalVerify{PortalVerify: &fsmpb.PortalVerify{Contact: string(v.contact.ID), Session: v.session[:]}}})
-}
-
-func (v *visit) dataPage(title string, s section) *page {
-	return &page{Title: v.text(title), Back: &link{Text: v.text("data.title"), URL: "/data"}, Sections: []section{s}}
-}
-
-func (v *visit) requireEditable() error {
-	return v.view(func(tx *store.ReadTx) error {
-		if !isEditable(tx, v.contact) {
-			return v.notFound()
-		}
-		return nil
+	return v.proposeForCustomer(house.MayConfirmAddress, func(c *registry.Contact) *fsmpb.Command {
+		return &fsmpb.Command{Body: &fsmpb.Command_PortalVerify{PortalVerify: &fsmpb.PortalVerify{Contact: string(c.ID), Session: v.session[:]}}}
 	})
 }
 
-func showDetails(v *visit) (*page, error) {
-	return v.dataPage("details.title",
-		section{Text: v.texts("details.about"), Form: &form{Button: v.text("site.save"), Fields: v.addressFields(v.contact, nil)}}), v.requireEditable()
-}
-
-// changeDetails changes a contact's postal address and telephone number. It changes neither the
-// name, since another name means another holder, nor the e-mail address, since that is what the
-// visitor logs in with.
-func changeDetails(v *visit) error {
-	if err := v.requireEditable(); err != nil {
-		return err
-	}
-	postal, voice, err := v.parsePerson(v.addressFields(v.contact, nil))
+// proposeForCustomer proposes a command for each contact that needs it among those of the customer in the URL path.
+// If none does, it proposes that of the contact in the path, so that the state machine says what is wrong.
+func (v *visit) proposeForCustomer(needs func(*store.ReadTx, *registry.Contact) bool, commandFor func(*registry.Contact) *fsmpb.Command) error {
+	var commands []*fsmpb.Command
+	err := v.viewCustomer(func(tx *store.ReadTx, who *customer) error {
+		for _, c := range who.those(func(c *registry.Contact) bool { return needs(tx, c) }) {
+			commands = append(commands, commandFor(c))
+		}
+		return nil
+	})
 	if err != nil {
 		return err
 	}
-	old := &v.contact.Postal[0]
-	change := &eppxml.ContactChg{}
-	change.PostalInfos = []eppxml.PostalInfoChg{{Type: old.Type, Addr: &postal.Addr}}
-	if old.Type == eppxml.PostalInt && postal.Type != old.Type {
-		// The second, empty entry removes the old form of the address.
-		change.PostalInfos = []eppxml.PostalInfoChg{{Type: postal.Type, Name: old.Name, Org: &old.Organization, Addr: &postal.Addr}, {Type: old.Type}}
+	if commands == nil {
+		return v.propose(commandFor(v.contact))
 	}
-	if voice != v.contact.Voice.Number {
-		change.Voice = &eppxml.Phone{Number: voice}
-	}
-	return v.order(&eppxml.ContactUpdate{ID: string(v.contact.ID), Chg: change})
+	return v.proposeAll(commands)
 }
 
-func answerDetails(_ *visit, result *fsmpb.Result) (*page, error) {
-	if isPending(result) {
-		return seeOther("/data?done=pending"), nil
+func (v *visit) dataPage(title string, sections ...section) *page {
+	return &page{Title: v.text(title), Back: &link{Text: v.text("data.title"), URL: "/data"}, Sections: sections}
+}
+
+func erasureRequestsOf(tx *store.ReadTx, who *customer) (all []*registry.PortalRequest) {
+	for _, r := range tx.PortalRequestsOf(tx.AddressKey(who.main)) {
+		if slices.ContainsFunc(who.contacts, func(c *registry.Contact) bool { return r.AsksToErase(c.ID, c.ROID) }) {
+			all = append(all, r)
+		}
 	}
-	return seeOther("/data?done=saved"), nil
+	return all
 }
 
 func showErasure(v *visit) (*page, error) {
 	s := section{Text: v.texts("erasure.about"), Form: &form{Button: v.text("erasure.title"), IsHarmful: true}}
-	err := v.view(func(tx *store.ReadTx) error {
-		s.Text = append(s.Text, v.keptInvoices(v.customerIn(tx))...)
-		if len(tx.ContactUsers(v.contact.ID, 1)) > 0 {
+	err := v.viewCustomer(func(tx *store.ReadTx, who *customer) error {
+		s.Text = append(s.Text, v.keptInvoices(v.customerIn(tx), who.contacts)...)
+		if slices.ContainsFunc(who.contacts, func(c *registry.Contact) bool { return len(tx.ContactUsers(c.ID, 1)) > 0 }) {
 			s.Warning = v.text("erasure.in_use")
 		}
-		if asked := house.ErasureRequestOf(tx, v.contact); asked != nil {
-			s.Text = []string{v.text("erasure.open", "date", v.date(asked.CreatedAt), "id", asked.ID)}
-			s.Form = &form{Button: v.text("erasure.withdraw"), Fields: []field{hidden("withdraw", asked.ID)}}
+		if asked := erasureRequestsOf(tx, who); len(asked) > 0 {
+			var ids []string
+			for _, r := range asked {
+				ids = append(ids, r.ID)
+			}
+			s.Text = []string{v.text("erasure.open", "date", v.date(asked[0].CreatedAt), "id", strings.Join(ids, ", "))}
+			s.Form = &form{Button: v.text("erasure.withdraw"), Fields: []field{hidden("withdraw", strings.Join(ids, " "))}}
 		}
 		return nil
 	})
 	return v.dataPage("erasure.title", s), err
 }
 
+// askForErasure makes a request for each contact of a customer, or withdraws those requests.
 func askForErasure(v *visit) error {
-	if id := v.value("withdraw"); id != "" {
-		return v.withdraw(id)
+	if ids := strings.Fields(v.value("withdraw")); len(ids) > 0 {
+		return v.withdraw(ids...)
 	}
-	return v.request(registry.RequestErasure, &fsmpb.PortalRequest{Contact: string(v.contact.ID)})
+	isUnasked := func(tx *store.ReadTx, c *registry.Contact) bool { return house.ErasureRequestOf(tx, c) == nil }
+	return v.proposeForCustomer(isUnasked, func(c *registry.Contact) *fsmpb.Command {
+		return v.requestCommand(registry.RequestErasure, &fsmpb.PortalRequest{Contact: string(c.ID)})
+	})
 }
 
 func answerErasure(v *visit, _ *fsmpb.Result) (*page, error) {

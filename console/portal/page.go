@@ -44,6 +44,8 @@ type section struct {
 	Items []item
 	Form  *form
 	Links []link
+	// IsFolded hides all but the title until the visitor opens the section.
+	IsFolded bool
 }
 
 // entry is a value in large print that one tap selects. Its Groups are shown apart from each other,
@@ -62,10 +64,10 @@ type fact struct {
 
 // item is an element of a list, with a link or a button.
 type item struct {
-	Title, URL, Urgent string
-	Lines              []string
-	Form               *form
-	Links              []link
+	Title, URL, Urgent, Warning string
+	Lines                       []string
+	Form                        *form
+	Links                       []link
 }
 
 type link struct {
@@ -127,12 +129,14 @@ type frame struct {
 	*page
 	Language, Site    string
 	Style, Logo, Done string
-	Menu, Languages   []link
-	IsLoggedIn        bool
-	IsRightToLeft     bool
-	Home, DeskEmail   string
-	visit             *visit
-	hasPostedForm     bool
+	// Menu takes one row. The links that do not fit are in Footer, and Login stands beside the site's name.
+	Menu, Footer, Languages []link
+	Login                   *link
+	IsLoggedIn              bool
+	IsRightToLeft           bool
+	Home, DeskEmail         string
+	visit                   *visit
+	hasPostedForm           bool
 }
 
 // T returns a text of the catalogue.
@@ -167,11 +171,13 @@ func (v *visit) render(p *page) {
 	s := v.server
 	f := &frame{
 		page: p, Language: v.language, Site: cmp.Or(s.cfg.Name, v.text("site.name")), Style: s.assets.url(styleFile), Logo: s.assets.url(s.assets.logo),
-		Menu: v.menu(), Languages: v.languages(), IsLoggedIn: v.session != nil, visit: v, Home: "/", IsRightToLeft: v.locale().IsRightToLeft(),
+		Languages: v.languages(), IsLoggedIn: v.session != nil, visit: v, Home: "/", IsRightToLeft: v.locale().IsRightToLeft(),
 		DeskEmail: v.deskEmail,
 	}
 	if v.rdapRoot != "" {
 		v.frameAtRDAP(f)
+	} else {
+		v.addMenu(f)
 	}
 	if done := "done." + v.receipt.Get(doneParameter); s.catalogue.Has(done) && p.Failure == nil {
 		f.Done = v.text(done)
@@ -192,17 +198,30 @@ func (v *visit) render(p *page) {
 	}
 }
 
-func (v *visit) menu() (links []link) {
+func (v *visit) addMenu(f *frame) {
+	var search []link
 	for _, rt := range v.server.menu {
 		path := strings.TrimSuffix(rt.Path, "{$}")
+		l := link{Text: v.text(rt.Menu), URL: path, IsCurrent: path == v.r.URL.Path}
+		short := l
+		// A translation without the short words keeps its titles.
+		if key := "menu." + strings.TrimSuffix(rt.Menu, ".title"); v.locale().Has(key) {
+			short.Text = v.text(key)
+		}
 		switch isLoggedIn := v.session != nil; {
 		case !v.isOn, path == "/" && len(v.tlds) == 0, path == "/login" && isLoggedIn, rt.Access != public && !isLoggedIn:
 		case path == "/payments" && !v.hasPayments:
+		case path == "/login":
+			f.Login = &l
+		case path == "/" && isLoggedIn:
+			search = []link{short}
+		case rt.Access == public && isLoggedIn:
+			f.Footer = append(f.Footer, l)
 		default:
-			links = append(links, link{Text: v.text(rt.Menu), URL: path, IsCurrent: path == v.r.URL.Path})
+			f.Menu = append(f.Menu, short)
 		}
 	}
-	return links
+	f.Menu = append(f.Menu, search...)
 }
 
 // languages returns a link to this page in each language. The response to a POST cannot be

@@ -3,12 +3,17 @@ package portal
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/query/invoice/pdf"
 	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/store"
 )
 
 // maxRequestsListed bounds the payment requests on the page: ten years of a customer with twenty names.
@@ -28,52 +33,81 @@ func (v *visit) reachesRequest(own invoice.SiteCustomer) (found bool) {
 	return found
 }
 
+// listPayments shows what is to pay, then what is paid, and folds away the requests that are no longer valid.
 func listPayments(v *visit) (*page, error) {
-	var s section
+	due, paid, void := section{Title: v.text("payments.open")}, section{Title: v.text("payments.done")}, section{Title: v.text("payments.old"), IsFolded: true}
 	err := v.viewOwnContacts(func(own invoice.SiteCustomer, contacts []*registry.Contact) {
-		var requests []*registry.PaymentRequest
+		requests := own.RequestsOfApplications()
+		var offers []item
 		for _, c := range contacts {
-			s.Items, requests = append(s.Items, v.dueNames(own, c)...), append(requests, own.Requests(c, maxRequestsListed+1)...)
+			offers, requests = append(offers, v.dueNames(own, c)...), append(requests, own.Requests(c, maxRequestsListed+1)...)
 		}
 		slices.SortStableFunc(requests, func(a, b *registry.PaymentRequest) int { return b.CreatedAt.Compare(a.CreatedAt) })
 		if len(requests) > maxRequestsListed {
 			requests = requests[:maxRequestsListed]
-			s.Warning = v.text("payments.not_all")
+			paid.Warning = v.text("payments.not_all")
 		}
 		for _, p := range requests {
-			s.Items = append(s.Items, v.listedRequest(own, p))
+			b := own.Bill(p)
+			s := &paid
+			if state := invoice.StateOf(p, b.Standing); state == invoice.RequestUnpaid {
+				s = &due
+			} else if state == invoice.RequestVoid && !b.Balance.IsPositive() && len(own.Invoices(p)) == 0 {
+				s = &void
+			}
+			s.Items = append(s.Items, v.listedRequest(own, p, b))
 		}
+		due.Items = append(due.Items, offers...)
 	})
-	if len(s.Items) == 0 {
-		s.Text = v.texts("payments.none")
+	if due.Items == nil && paid.Items == nil && void.Items == nil {
+		due = section{Text: v.texts("payments.none")}
+	} else if due.Items == nil {
+		due.Text = v.texts("payments.nothing_due")
 	}
-	return &page{Title: v.text("payments.title"), Sections: []section{s}}, err
+	rest := slices.DeleteFunc([]section{paid, void}, func(s section) bool { return s.Items == nil && s.Warning == "" })
+	return &page{Title: v.text("payments.title"), Sections: append([]section{due}, rest...)}, err
 }
 
-// listedRequest returns the list item for a payment request. Once the request has an invoice, the
-// item's title is the invoice's number.
-func (v *visit) listedRequest(own invoice.SiteCustomer, p *registry.PaymentRequest) item {
-	b := own.Bill(p)
-	listed := item{
-		Title: v.text("invoice.request") + " " + p.Reference, URL: pathTo("payments", p.Reference), Lines: append(v.itemTexts(p, b), v.stateTexts(p, b)...),
+// listedRequest returns the list item for a payment request, under its first name. Its last line names the
+// invoice or, until there is one, the request.
+func (v *visit) listedRequest(own invoice.SiteCustomer, p *registry.PaymentRequest, b *invoice.Bill) item {
+	items := shownItems(p, b)
+	listed := item{Title: idn.Display(string(items[0].Name)), URL: pathTo("payments", p.Reference), Lines: v.itemTexts(p, b, len(items) > 1)}
+	if len(items) > 1 {
+		listed.Title = v.text("payments.several", "name", listed.Title, "more", strconv.Itoa(len(items)-1))
 	}
 	if order := own.OrderInPlaceOf(p, b); order != "" {
-		listed.Lines = append(v.itemTexts(p, b), v.text("payments.ordered", "reference", order))
+		listed.Lines = append(listed.Lines, v.text("payments.ordered", "reference", order))
+	} else if states := v.stateTexts(p, b); b.Due.IsPositive() {
+		listed.Warning = states[0]
+		listed.Links = []link{{Text: v.text("payments.pay", "amount", v.price(b.Due, p.Currency)), URL: listed.URL, IsMain: true}}
+	} else if invoice.StateOf(p, b.Standing) == invoice.RequestDone {
+		listed.Lines = append(listed.Lines, states[1:]...) // the section's title says that it is paid
+	} else {
+		listed.Lines = append(listed.Lines, states...)
 	}
+	document := v.text("invoice.request") + " " + p.Reference
 	if all := own.Invoices(p); len(all) > 0 {
-		listed.Title = v.documentTitle(all[0].Number, all[0].Corrects)
+		document = v.documentTitle(all[0].Number, all[0].Corrects)
 	}
+	listed.Lines = append(listed.Lines, document)
 	return listed
 }
 
-// itemTexts describes the items of a payment request that are still to be paid. If there are none,
-// it describes the items that were bought, and if there are none of those either, all that were
-// asked for.
-func (v *visit) itemTexts(p *registry.PaymentRequest, b *invoice.Bill) (lines []string) {
-	for _, item := range p.Items {
-		if slices.Contains(b.Items, item) || (len(b.Items) == 0 && (item.State == registry.ItemDone || !p.Has(registry.ItemDone))) {
-			lines = append(lines, v.itemText(&item, p.Currency))
-		}
+// shownItems returns the items of a payment request that are still to be paid. If there are none, it returns the
+// items that were bought, and if there are none of those either, all that were asked for.
+func shownItems(p *registry.PaymentRequest, b *invoice.Bill) []registry.PaymentItem {
+	if len(b.Items) > 0 {
+		return b.Items
+	}
+	return slices.DeleteFunc(slices.Clone(p.Items), func(item registry.PaymentItem) bool {
+		return item.State != registry.ItemDone && p.Has(registry.ItemDone)
+	})
+}
+
+func (v *visit) itemTexts(p *registry.PaymentRequest, b *invoice.Bill, hasNames bool) (lines []string) {
+	for _, item := range shownItems(p, b) {
+		lines = append(lines, v.itemLines(item, p.Currency, hasNames)...)
 	}
 	return lines
 }
@@ -95,7 +129,7 @@ func (v *visit) documentTitle(number, corrects string) string {
 
 // billSection says what a request is for and, if anything is due, how to pay.
 func (v *visit) billSection(p *registry.PaymentRequest, b *invoice.Bill) section {
-	s := section{Facts: []fact{v.fact("payments.for", v.itemTexts(p, b)...), v.fact("payments.state", v.stateTexts(p, b)...)}}
+	s := section{Facts: []fact{v.fact("payments.for", v.itemTexts(p, b, true)...), v.fact("payments.state", v.stateTexts(p, b)...)}}
 	if b.Due.IsZero() {
 		s.Facts = append(s.Facts, v.fact("invoice.reference", p.Reference))
 		return s
@@ -143,14 +177,19 @@ func newQRCode(label string, rows [][]bool) *qrCode {
 func showPayment(v *visit) (*page, error) {
 	var s section
 	var cancellation []section
-	err := v.viewOwn(func(own invoice.SiteCustomer) error {
+	err := v.view(func(tx *store.ReadTx) error {
+		own := v.customerIn(tx)
 		b := own.Bill(v.payment)
 		file := pathTo("payments", v.payment.Reference, "pdf")
 		s = v.billSection(v.payment, b)
 		if order := own.OrderInPlaceOf(v.payment, b); order != "" {
 			s.Warning = v.text("payments.ordered", "reference", order)
 		}
-		if own.CanCancel(v.payment) {
+		if application, found := tx.PortalRequest(v.payment.Application); found {
+			if withdrawal := v.withdrawalForm(tx, application); withdrawal != nil && application.Payment == v.payment.Reference {
+				cancellation = []section{{Text: v.texts("apply.withdraw_about"), Form: withdrawal}}
+			}
+		} else if own.CanCancel(v.payment) {
 			cancellation = []section{{Text: v.texts("payments.cancel_about"), Form: &form{Button: v.text("payments.cancel"), IsHarmful: true}}}
 		}
 		if b.Due.IsPositive() {
@@ -198,10 +237,13 @@ func downloadDocument(v *visit) (*page, error) {
 	return &page{download: content, fileName: d.FileName() + ".pdf", fileType: "application/pdf"}, err
 }
 
-// keptInvoices returns a text which says that an erasure does not remove the contact's invoices,
-// and until when they are kept. It returns nil if the contact has no invoices.
-func (v *visit) keptInvoices(own invoice.SiteCustomer) []string {
-	until := own.KeptUntil(v.contact, maxRequestsListed)
+// keptInvoices returns a text which says that an erasure does not remove the contacts' invoices,
+// and until when they are kept. It returns nil if they have no invoices.
+func (v *visit) keptInvoices(own invoice.SiteCustomer, contacts []*registry.Contact) []string {
+	var until time.Time
+	for _, c := range contacts {
+		until = core.Later(until, own.KeptUntil(c, maxRequestsListed))
+	}
 	if until.IsZero() {
 		return nil
 	}

@@ -67,10 +67,10 @@ func TestExpiredNameIsUrgentAndHasOneAction(t *testing.T) {
 		}
 	}
 	want("bert", "/names", "")
-	want("holder", shop, "main Renew, harm Delete")
+	want("holder", shop, "main Name, harm Delete")
 	w.pass(w.domain("shop.example").ExpiresAt.Add(time.Hour).Sub(w.now()))
-	want("bert", "/names", "urgent Expired, main Renew")
-	want("holder", shop, "urgent Expired, main Renew, harm Delete")
+	want("bert", "/names", "urgent Expired, main Pay")
+	want("holder", shop, "urgent Expired, main Pay, harm Delete")
 	want("tech", "/names", "urgent Expired")
 	w.as("tech").get(shop).is(http.StatusOK, "its holder has to contact its registrar").lacks("Renew")
 }

@@ -135,6 +135,9 @@ func (v *visit) parseHolder(tld *registry.TLD) (*fsmpb.PortalHolder, error) {
 		Type: p.Type, Name: p.Name, Organization: p.Org, Street: p.Addr.Street,
 		City: p.Addr.City, StateProvince: p.Addr.SP, PostalCode: p.Addr.PC, CountryCode: p.Addr.CC,
 	}}
+	if h.Kind == registry.ContactOrganisation && p.Org == "" {
+		return nil, v.invalid("org", "error.org")
+	}
 	if tld.Policy.RequireRegistrantID {
 		h.Identity = registry.IdentityNumber{Type: v.value("id_type"), Country: v.locale().CountryCode(v.value("id_country")), Number: v.value("id_number")}
 	}

@@ -7,6 +7,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/registry"
+	"cadastre/registry/idn"
 	"cadastre/registry/money"
 )
 
@@ -20,15 +21,23 @@ func (v *visit) renewalTerms(own invoice.SiteCustomer) (terms []option) {
 			break
 		}
 		if item.Operation == registry.OperationRestore {
-			return []option{{"0", v.itemText(&item, currency)}}
+			return []option{{"0", v.text("renew.restore_for", "price", v.price(money.Of(item.GrossMinor), currency))}}
 		}
 		terms = append(terms, option{strconv.Itoa(int(years)), v.term(years, money.Of(item.GrossMinor), currency)})
 	}
 	return terms
 }
 
-func (v *visit) itemText(item *registry.PaymentItem, currency string) string {
-	return v.price(money.Of(item.GrossMinor), currency) + ": " + invoice.ItemText(v.locale(), item, v.date)
+// itemLines says what an item is and costs, with a line of its own for a restore fee.
+func (v *visit) itemLines(item registry.PaymentItem, currency string, hasName bool) (lines []string) {
+	for _, part := range invoice.WithFeeApart(item) {
+		line := invoice.ProductText(v.locale(), &part, v.date) + ": " + v.price(money.Of(part.GrossMinor), currency)
+		if hasName {
+			line = v.locale().Isolate(idn.Display(string(part.Name))) + " · " + line
+		}
+		lines = append(lines, line)
+	}
+	return lines
 }
 
 func renewalTitle(d *registry.Domain) string {
@@ -38,15 +47,6 @@ func renewalTitle(d *registry.Domain) string {
 	return "renew.title"
 }
 
-// renewalLinks returns the link that renews or restores the domain, or nil if the visitor can do
-// neither on the site.
-func (v *visit) renewalLinks(own invoice.SiteCustomer, d *registry.Domain) []link {
-	if !own.MayRenew(d) {
-		return nil
-	}
-	return []link{{Text: v.text(renewalTitle(d)), URL: pathTo("names", string(d.Name), "renew"), IsMain: true}}
-}
-
 func showRenewal(v *visit) (p *page, err error) {
 	err = v.viewOwn(func(own invoice.SiteCustomer) error {
 		terms := v.renewalTerms(own)
@@ -54,8 +54,11 @@ func showRenewal(v *visit) (p *page, err error) {
 			return registry.CodeStatusProhibits
 		}
 		s := section{Text: v.texts("renew.about"), Form: &form{Button: v.text("renew.send"), Fields: []field{v.termField(&offer{terms: terms})}}}
+		if item, err := own.Renewal(v.domain, 0); err == nil && item.Operation == registry.OperationRestore {
+			s.Facts = []fact{v.fact("payments.for", v.itemLines(item, v.tld.Policy.Currency, false)...)}
+		}
 		for _, open := range own.RequestsOfName(v.domain) {
-			s.Items = append(s.Items, v.listedRequest(own, open))
+			s.Items = append(s.Items, v.listedRequest(own, open, own.Bill(open)))
 		}
 		p = v.namePage(renewalTitle(v.domain), s)
 		return nil
@@ -93,7 +96,7 @@ func (v *visit) dueNames(own invoice.SiteCustomer, c *registry.Contact) []item {
 	var names, lines []string
 	items, currency := own.DueRenewals(c, maxNamesLookedAt)
 	for _, due := range items {
-		names, lines = append(names, string(due.Name)), append(lines, v.itemText(&due, currency))
+		names, lines = append(names, string(due.Name)), append(lines, v.itemLines(due, currency, true)...)
 	}
 	if len(names) < 2 {
 		return nil

@@ -21,12 +21,13 @@ func reportRoutes() []route {
 // reportFields returns the fields of the form.
 func (v *visit) reportFields() (name, category, details, reporter field) {
 	category = field{Name: "category", Label: v.text("report.category"), IsRequired: true, Options: []option{
+		{"", v.text("servers.ds_choose")},
 		{"phishing", v.text("report.phishing")}, {"malware", v.text("report.malware")}, {"botnet", v.text("report.botnet")},
 		{"pharming", v.text("report.pharming")}, {"spam", v.text("report.spam")}, {"other", v.text("report.other")},
 	}}
-	return field{Name: "name", Label: v.text("report.name"), Hint: v.text("report.name_hint"), IsRequired: true}, category,
+	return field{Name: "name", Label: v.text("report.name"), Hint: v.text("report.name_hint"), Value: v.value("name"), IsRequired: true}, category,
 		field{Name: "details", Label: v.text("report.details"), Hint: v.text("report.details_hint"), Type: "textarea", IsRequired: true},
-		field{Name: "reporter", Label: v.text("report.reporter"), Hint: v.text("report.reporter_hint")}
+		field{Name: "reporter", Label: v.text("site.optional", "label", v.text("report.reporter")), Hint: v.text("report.reporter_hint")}
 }
 
 func showReport(v *visit) (*page, error) {

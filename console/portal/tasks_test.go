@@ -58,7 +58,7 @@ func TestApplication(t *testing.T) {
 			t.Errorf("the history names %q", by)
 		}
 	})
-	w.as("juerg").get("/data").is(http.StatusOK, "Jürg Müller", "8001 Zürich", "+41 441234567", "Address confirmed Yes")
+	w.as("juerg").get("/data").is(http.StatusOK, "Jürg Müller", "8001 Zürich", "+41 441234567", "E-mail address confirmed Yes")
 	if err := w.decide(first, "APPROVE"); !errors.Is(err, registry.CodeStatusProhibits) {
 		t.Errorf("a second approval: %v", err)
 	}
@@ -119,11 +119,11 @@ func TestOwnDataAndErasure(t *testing.T) {
 	c := w.as("anna")
 	c.get("/data/bert/download").is(http.StatusOK, "+41.111", "bert.example", `"login"`).lacks("+41.999", "bert@", "under watch")
 	c.get("/names/bert.example").is(http.StatusOK, "Front desk", "Anybody who looks up this name sees: Holder Switzerland").lacks("Lane 1")
-	c.get("/data").is(http.StatusOK, "Address confirmed No")
+	c.get("/data").is(http.StatusOK, "E-mail address confirmed No")
 	c.post("/data/bert/confirm").leadsTo("/data?done=confirmed")
 	c.post("/data/bert/change", person("person", "Somebody Else")...).leadsTo("/data?done=saved")
-	c.get("/data").is(http.StatusOK, "Address confirmed Yes", "Mx <b>bert</b>", "8001 Zürich")
-	w.mail("anna@mail.test", "The details of a contact were changed")
+	c.get("/data").is(http.StatusOK, "E-mail address confirmed Yes", "Mx <b>bert</b>", "8001 Zürich")
+	w.mail("anna@mail.test", "Your postal address or telephone number was changed", "Before: Lane 1, Bern, CH, +41 111")
 
 	c.post("/data/bert/erasure").leadsTo("/data/bert/erasure")
 	c.post("/data/bert/erasure").is(http.StatusUnprocessableEntity, "We have had your request")
@@ -184,7 +184,7 @@ func TestChangesByRole(t *testing.T) {
 	tech.post(shop+"/servers", "servers", "NS1.hoster.test.\r\nns1.shop.example 93.184.216.34").leadsTo(saved)
 	tech.post(shop+"/servers", "servers", "ns1.hoster.test\nns1.shop.example 93.184.216.35").leadsTo(saved)
 	tech.get(shop+"/servers").is(http.StatusOK, "ns1.hoster.test ns1.shop.example 93.184.216.35")
-	w.mail("holder@mail.test", "by the contact tech", "The name servers were changed")
+	w.mail("holder@mail.test", "by Mx <b>tech</b> (tech@mail.test)", "The name servers were changed")
 	tech.post(shop+"/servers", "servers", "ns1.hoster.test,ns2.hoster.test ;").leadsTo(saved)
 	w.View(func(tx *store.ReadTx) {
 		if tx.HasHost("ns1.shop.example") {
@@ -201,7 +201,7 @@ func TestChangesByRole(t *testing.T) {
 	admin := w.as("admin")
 	admin.post(shop+"/contacts", person("role", "tech", "email", "new@mail.test")...).leadsTo(saved)
 	admin.post(shop+"/contacts", "remove", "tech:tech").leadsTo(saved)
-	w.mail("holder@mail.test", "by the contact admin", "A contact was added or removed")
+	w.mail("holder@mail.test", "by Mx <b>admin</b> (admin@mail.test)", "A contact was added or removed")
 	tech.get(shop).is(http.StatusNotFound)
 	w.as("new").get(shop + "/servers").is(http.StatusOK)
 

@@ -34,7 +34,7 @@ func TestHolderRejectsATransferAtAVariant(t *testing.T) {
 		`reg-a domain_transfer_request {"name": "xn--strae-oqa.example", "auth_proof": `+someCode+`}`)
 	const variant = "/names/strasse.example"
 	holder := w.as("holder")
-	holder.get(variant).is(http.StatusOK, "Transfer to another registrar")
+	holder.get(variant).is(http.StatusOK, "Reject the transfer")
 	holder.get(variant+"/transfer").is(http.StatusOK, "reg-a has asked to take over this name", "straße.example")
 	holder.post(variant + "/transfer").leadsTo(variant + "?done=rejected")
 	if status := w.domain("xn--strae-oqa.example").Transfer.Status; status != registry.TransferClientRejected {

@@ -155,6 +155,19 @@ func (v *visit) propose(command *fsmpb.Command) error {
 	return v.server.propose(v.ctx, command)
 }
 
+// proposeAll has the cluster apply all commands of a form, in order, and stops at a refusal. The request ids of
+// all but the last stem from their content, as those of orders do.
+func (v *visit) proposeAll(commands []*fsmpb.Command) error {
+	last := len(commands) - 1
+	for _, command := range commands[:last] {
+		command.RequestId = v.requestID(fsm.Lookup(command).Verb() + " " + fsm.Lookup(command).Target())
+		if err := v.server.propose(v.ctx, command); err != nil {
+			return err
+		}
+	}
+	return v.propose(commands[last])
+}
+
 func (s *Server) propose(ctx context.Context, command *fsmpb.Command) error {
 	command.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "portal"}
 	if err := fsm.Lookup(command).Validate(); err != nil {
@@ -169,17 +182,26 @@ func (s *Server) propose(ctx context.Context, command *fsmpb.Command) error {
 
 // request proposes an application, a handover or a request for erasure, under a new reference.
 func (v *visit) request(kind registry.RequestKind, r *fsmpb.PortalRequest) error {
-	r.Id = v.reference("request")
+	return v.propose(v.requestCommand(kind, r))
+}
+
+func (v *visit) requestCommand(kind registry.RequestKind, r *fsmpb.PortalRequest) *fsmpb.Command {
+	r.Id = v.reference("request" + r.GetContact())
 	r.Kind = string(kind)
 	r.Language = v.language
 	if kind != registry.RequestApplication {
 		r.Session = v.session[:]
 	}
-	return v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalRequest{PortalRequest: r}})
+	return &fsmpb.Command{Body: &fsmpb.Command_PortalRequest{PortalRequest: r}}
 }
 
-func (v *visit) withdraw(id string) error {
-	return v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalWithdraw{PortalWithdraw: &fsmpb.PortalWithdraw{Id: id, Session: v.session[:]}}})
+// withdraw ends the requests with the ids, of which there is at least one.
+func (v *visit) withdraw(ids ...string) error {
+	var commands []*fsmpb.Command
+	for _, id := range ids {
+		commands = append(commands, &fsmpb.Command{Body: &fsmpb.Command_PortalWithdraw{PortalWithdraw: &fsmpb.PortalWithdraw{Id: id, Session: v.session[:]}}})
+	}
+	return v.proposeAll(commands)
 }
 
 func pathTo(parts ...string) (path string) {

@@ -27,7 +27,12 @@ type Own struct {
 	SiteRequests []SiteRequest `json:"site_requests"`
 	// Payments are the payment requests that the site shows to the contact.
 	Payments []invoice.PaymentRequest `json:"payment_requests,omitempty"`
+
+	contacts []contactVersion
 }
+
+// ContactAt returns the contact as it was in Versions[i], or nil if that is its deletion.
+func (o *Own) ContactAt(i int) *registry.Contact { return o.contacts[i].contact }
 
 // MakeOwn gathers the Own copy of a contact. The caller must have authenticated the person who
 // asks.
@@ -51,7 +56,7 @@ func MakeOwn(tx *store.ReadTx, c *registry.Contact) *Own {
 	mail := slices.DeleteFunc(g.out.Mail, func(m Mail) bool { return foreign > 0 && m.At.Before(g.from) })
 	return &Own{
 		Contact: string(c.ID), ROID: string(c.ROID), MadeAt: tx.Now(), Versions: versions, Uses: g.out.Uses, Mail: mail, SiteRequests: g.out.SiteRequests,
-		Payments: g.out.Payments,
+		Payments: g.out.Payments, contacts: g.versions[foreign:],
 	}
 }
 

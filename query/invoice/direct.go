@@ -104,9 +104,14 @@ func (b *Bill) Code() [][]bool {
 	return rows
 }
 
-// ItemText says what an item is, with the term that it pays for: its days if they are known, and otherwise
-// its years. day writes the day of an instant.
+// ItemText is ProductText followed by the item's name.
 func ItemText(l texts.Locale, item *registry.PaymentItem, day func(time.Time) string) string {
+	return ProductText(l, item, day) + ", " + l.Isolate(idn.Display(string(item.Name))) // last, as in describe
+}
+
+// ProductText says what an item is, with the term that it pays for: its days if they are known, and otherwise
+// its years. day writes the day of an instant.
+func ProductText(l texts.Locale, item *registry.PaymentItem, day func(time.Time) string) string {
 	text := l.Text("product." + string(item.Operation))
 	switch {
 	case item.Years == 0:
@@ -115,7 +120,7 @@ func ItemText(l texts.Locale, item *registry.PaymentItem, day func(time.Time) st
 	default:
 		text += ", " + yearsText(l, item.Years)
 	}
-	return text + ", " + l.Isolate(idn.Display(string(item.Name))) // last, as in describe
+	return text
 }
 
 // Document returns the bill in the form of an invoice, with prices that include tax. It has personal data.

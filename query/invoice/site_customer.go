@@ -38,8 +38,29 @@ func (v SiteCustomer) Request(reference string) (*registry.PaymentRequest, bool)
 		if c, found := v.tx.Contact(p.Contact); found && c.ROID == p.Customer && v.actsFor(c) && !v.isOfFormerPerson(p) {
 			return p, true
 		}
+		if application, found := v.tx.PortalRequest(p.Application); found && v.isApplicantOf(application) {
+			return p, true
+		}
 	}
 	return nil, false
+}
+
+// isApplicantOf reports whether the customer has confirmed the application, and it has not become a name. From then
+// on its payment request is that of a contact.
+func (v SiteCustomer) isApplicantOf(application *registry.PortalRequest) bool {
+	p, found := v.tx.PaymentRequest(application.Payment)
+	isConfirmed := found && p.Application == application.ID && application.State != registry.RequestUnconfirmed
+	return isConfirmed && p.Customer == "" && v.tx.AddressKeyOf(application.Address) == v.address
+}
+
+// RequestsOfApplications returns the payment requests of the customer's applications that have not become names.
+func (v SiteCustomer) RequestsOfApplications() (all []*registry.PaymentRequest) {
+	for _, application := range v.tx.PortalRequestsOf(v.address) {
+		if p, found := v.tx.PaymentRequest(application.Payment); found && v.isApplicantOf(application) {
+			all = append(all, p)
+		}
+	}
+	return all
 }
 
 // Requests returns up to limit requests of one of the customer's contacts, the newest first.

@@ -27,6 +27,9 @@ func (l Locale) find(key string) string {
 	return cmp.Or(l.Catalogue[l.Language][key], l.Catalogue[general][key])
 }
 
+// Has reports whether the reader's language has a text with the key.
+func (l Locale) Has(key string) bool { return l.find(key) != "" }
+
 // Text returns a text with its placeholders filled from pairs of name and value. It is in English if
 // the language lacks it. In a language that is written from right to left, each value keeps its own direction.
 func (l Locale) Text(key string, pairs ...string) string {

@@ -1,0 +1,112 @@
+package portal
+
+import (
+	"cmp"
+	"maps"
+	"net/url"
+	"slices"
+
+	"cadastre/fsm/house"
+	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/registry/money"
+	"cadastre/store"
+)
+
+// maxHoldersOffered bounds the links to other holders above an application, since an agency's mailbox has many.
+const maxHoldersOffered = 5
+
+// applicationSections lists the visitor's applications that wait for a payment or for staff, if there are any.
+func (v *visit) applicationSections(tx *store.ReadTx) []section {
+	s := section{Title: v.text("apply.list")}
+	own := v.customerIn(tx)
+	for _, r := range house.ApplicationsOf(tx, v.session.Address()) {
+		listed := item{Title: idn.Display(string(r.Name)), Lines: []string{v.term(r.Years, money.Of(r.PriceMinor), r.Currency), v.text("apply.not_reserved")}}
+		if p, isBilled := own.Request(r.Payment); isBilled {
+			b := own.Bill(p)
+			listed.URL = pathTo("payments", p.Reference)
+			listed.Warning = v.stateTexts(p, b)[0]
+			if b.Due.IsPositive() {
+				listed.Links = []link{{Text: v.text("payments.pay", "amount", v.price(b.Due, p.Currency)), URL: listed.URL, IsMain: true}}
+			}
+		} else {
+			listed.Warning = v.text("apply.waits", "reference", r.ID, "date", v.date(r.EndsAt))
+			if tld, found := tx.TLDOf(r.Name); found && tld.Policy.PortalPayment != "" {
+				listed.Lines = append(listed.Lines, tld.Policy.PortalPayment)
+			}
+			listed.Form = v.withdrawalForm(tx, r)
+		}
+		s.Items = append(s.Items, listed)
+	}
+	if s.Items == nil {
+		return nil
+	}
+	return []section{s}
+}
+
+// withdrawalForm returns the button that withdraws a waiting application, or nil if it is too late for that.
+func (v *visit) withdrawalForm(tx *store.ReadTx, r *registry.PortalRequest) *form {
+	if r.State != registry.RequestWaiting || !house.CanWithdraw(tx, r) {
+		return nil
+	}
+	return &form{Action: "/names", Button: v.text("apply.withdraw"), IsHarmful: true, Fields: []field{hidden("withdraw", r.ID)}}
+}
+
+func withdrawApplication(v *visit) error { return v.withdraw(v.value("withdraw")) }
+
+// proposeHolder fills the form of an application with the details of a customer at the visitor's mailbox: the
+// one in the parameter "holder", or else the first that holds a name. It adds links that choose another holder.
+func (v *visit) proposeHolder(p *page, name registry.DomainName) error {
+	if v.session == nil {
+		return nil
+	}
+	return v.view(func(tx *store.ReadTx) error {
+		customers, err := v.customers(tx, func(c *registry.Contact) bool { return tx.CustomerOf(c.ID) != 0 }, customersOfPage)
+		var proposed *registry.Contact
+		var others []link
+		choice := func(text, holder string) link {
+			return link{Text: text, URL: "/apply?" + url.Values{"name": {string(name)}, "holder": {holder}}.Encode()}
+		}
+		for _, c := range customers {
+			switch id := string(c.main.ID); {
+			case !isEditable(tx, c.main) || !c.holdsName(tx):
+			case proposed == nil && cmp.Or(v.value("holder"), id) == id:
+				proposed = c.main
+			case len(others) < maxHoldersOffered:
+				others = append(others, choice(v.text("apply.for", "holder", titleOf(c.main)), id))
+			}
+		}
+		values := map[string]string{}
+		values["email"], _ = tx.AddressBehind(registry.AddressRecipient(v.session.Address()))
+		about := section{Links: others}
+		if proposed != nil {
+			maps.Copy(values, v.entriesOf(proposed))
+			about.Text = []string{v.text("apply.proposed", "holder", titleOf(proposed))}
+			about.Links = append(others, choice(v.text("apply.other_holder"), "-"))
+		}
+		fields := p.Sections[0].Form.Fields
+		for i := range fields {
+			fields[i].Value = cmp.Or(values[fields[i].Name], fields[i].Value)
+		}
+		if about.Links != nil {
+			p.Sections = slices.Insert(p.Sections, 0, about)
+		}
+		return err
+	})
+}
+
+// entriesOf returns what somebody would enter into holderFields to describe the contact.
+func (v *visit) entriesOf(c *registry.Contact) map[string]string {
+	postal := postalOf(c)
+	entries := map[string]string{
+		"kind": string(c.Kind), "person": postal.Name, "org": postal.Organization,
+		"id_type": c.Identity.Type, "id_country": c.Identity.Country, "id_number": c.Identity.Number,
+	}
+	for _, f := range v.addressFields(c, nil) {
+		entries[f.Name] = f.Value
+	}
+	if third := entries["street3"]; third != "" { // a new holder's form has two lines
+		entries["street2"] += ", " + third
+	}
+	return entries
+}
