@@ -93,7 +93,11 @@ func listChanges(req *request) (*list, error) {
 }
 
 func (req *request) auditQuery(after string) (q *history.Query, err error) {
-	q = &history.Query{Actor: req.value("actor"), Object: req.value("object"), OfCluster: req.value("kind") == "cluster", MaxRead: maxScannedRows}
+	actor, err := req.actorIn("actor")
+	if err != nil {
+		return nil, err
+	}
+	q = &history.Query{Actor: actor, Object: req.value("object"), OfCluster: req.value("kind") == "cluster", MaxRead: maxScannedRows}
 	if req.isStaff() {
 		q.Node = req.value("node")
 	}

@@ -7,11 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"cadastre/admin/bankfile"
 	"cadastre/cluster/calls"
 	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/textfile"
 	"cadastre/query/invoice"
 	"cadastre/query/visible"
 	"cadastre/registry"
@@ -51,14 +49,13 @@ func listBankPayments(req *request) (*list, error) {
 			{Name: "number", Label: "Number"}, {Name: "day", Label: "Day"}, {Name: "amount", Label: "Amount", Right: true}, {Name: "currency", Label: "Currency"},
 			{Name: "state", Label: "State"}, {Name: "payer", Label: "Payer"},
 			{Name: "text", Label: "Text"}, {Name: "reference", Label: "Bank's reference"}, {Label: "To do"},
-			{Label: "Or"},
 		},
 		Empty: "There is no such payment.", Bulk: req.allowed([]link{{Text: "Assign", URL: "/billing/assign"}, {Text: "Dismiss", URL: "/billing/dismiss"}}),
 		Each: func(after string, yield func(row) bool) error {
 			filter.After, _ = strconv.ParseUint(after, 10, 63) // the first page has no cursor
-			return req.readVisible(func(v *visible.View) error {
-				for p := range v.Payments(filter) {
-					if !yield(paymentRow(&p, mayDecide)) {
+			return req.view(func(tx *store.ReadTx) error {
+				for p := range req.visibleIn(tx).Payments(filter) {
+					if !yield(paymentRow(tx, &p, mayDecide)) {
 						break
 					}
 				}
@@ -68,38 +65,51 @@ func listBankPayments(req *request) (*list, error) {
 	}, nil
 }
 
-func paymentRow(p *invoice.BankPayment, mayDecide bool) row {
+func paymentRow(tx *store.ReadTx, p *invoice.BankPayment, mayDecide bool) row {
 	key := fmt.Sprint(p.Number)
 	r := row{Cursor: key, Cells: []cell{
-		{Text: key}, {Text: p.Day, Class: "nw"}, priceCell(p.Value(), p.Currency), {Text: p.Currency},
-		{Text: upperFirst(p.Outcome())}, {Text: p.Payer}, {Text: p.Text}, {Text: p.Reference, Class: "m"}, {},
+		{Text: key}, {Text: longDay(p.Day), Value: p.Day, Class: "nw"}, priceCell(p.Value(), p.Currency), {Text: p.Currency},
+		{Text: upperFirst(withRegistrarName(tx, *p).Outcome()), Value: upperFirst(p.Outcome())}, {Text: p.Payer}, {Text: p.Text}, {Text: p.Reference, Class: "m"}, {},
 	}}
+	if mayDecide {
+		r.Cells[len(r.Cells)-1].Links = paymentActions(p)
+	}
 	if mayDecide && p.State != string(store.BankBooked) {
-		r.Key, r.Cells[len(r.Cells)-1] = key, cell{Text: "Assign", URL: withQuery("/billing/assign", "key", key, "to", p.Registrar)}
-		if to := cmp.Or(p.Name, p.Request, onlySuggestion(p)); to != "" { // nothing is left to fill in
-			r.Cells[len(r.Cells)-1].URL = withQuery("/billing/assign", "key", key, "request", to, "preview", "1")
-		}
-		if p.Name != "" {
-			r.Cells[len(r.Cells)-1].Text = "Assign to " + displayOrderName(p.Name)
-		}
+		r.Key = key
 	}
-	var other cell
-	divide := cell{Text: "Divide", URL: withQuery("/billing/divide", "key", key)}
-	switch {
-	case !mayDecide:
-	case p.Row != 0:
-		other = cell{Text: "Take back", URL: withQuery("/billing/unassign", "key", key)}
-	case len(p.Proposed) == 0:
-		other = divide
-	}
-	if r.Key != "" && (len(p.Proposed) > 0 || p.Row != 0) {
-		r.Cells[len(r.Cells)-1] = divide
-	}
-	if r.Key != "" && p.HasWaitingSurplus() {
-		r.Cells[len(r.Cells)-1] = cell{Text: "Choose names or credit", URL: withQuery("/billing/surplus", "key", key)}
-	}
-	r.Cells = append(r.Cells, other)
 	return r
+}
+
+// paymentActions returns what can be done with a payment, the likeliest first.
+func paymentActions(p *invoice.BankPayment) (links []link) {
+	key := fmt.Sprint(p.Number)
+	add := func(text, path string, pairs ...string) {
+		links = append(links, link{Text: text, URL: withQuery(path, append(pairs, "key", key)...)})
+	}
+	switch to := cmp.Or(p.Name, p.Request, onlySuggestion(p)); {
+	case p.State == string(store.BankBooked):
+	case p.HasWaitingSurplus():
+		add("Choose names or credit", "/billing/surplus")
+	case len(p.Proposed) > 0 || p.Row != 0:
+		add("Divide", "/billing/divide")
+	default:
+		switch {
+		case p.Name != "":
+			add("Assign to "+displayOrderName(p.Name), "/billing/assign", "request", to, "preview", "1")
+		case to != "": // nothing is left to fill in
+			add("Assign", "/billing/assign", "request", to, "preview", "1")
+		default:
+			add("Assign", "/billing/assign", "to", p.Registrar)
+		}
+		add("Divide", "/billing/divide")
+	}
+	if p.State == string(store.BankWaiting) && !p.HasWaitingSurplus() {
+		add("Dismiss", "/billing/dismiss")
+	}
+	if p.Row != 0 {
+		add("Take back", "/billing/unassign")
+	}
+	return links
 }
 
 // onlySuggestion returns the payment request that a mistyped reference is close to, or "" unless
@@ -121,103 +131,20 @@ func (p *plan) notePayee(v *visible.View, payee string) error {
 	return err
 }
 
-func importStatement(req *request) (*change, error) {
-	return &change{
-		Head: head{
-			Title:    "Import a bank statement",
-			Subtitle: "Nothing is booked twice, also from files that overlap. A camt.053 file needs none of the other entries.", Crumbs: paymentCrumbs(),
-		},
-		Back: paymentsPath,
-		Fields: []field{
-			{Name: "file", Label: "Statement", Hint: "camt.053 or CSV.", Kind: fieldFile, Required: true},
-			{Name: "columns", Label: "Columns of a CSV file", Hint: "A line FIELD=HEADING for each, FIELD=NUMBER if the file has no headings, or nothing for those of the last import. The fields are " + strings.Join(bankfile.Fields(), ", ") + ".", Kind: fieldLines, Mono: true},
-			{Name: "currency", Label: "Currency", Hint: "If no column has it."},
-			{Name: "date-order", Label: "Order of dates", Kind: fieldSelect, Options: []option{{"", "2027-03-31 or 31.03.2027"}, {"dmy", "Day first: 31/03/2027"}, {"mdy", "Month first: 03/31/2027"}}},
-			{Name: "decimal-mark", Label: "Decimal mark", Kind: fieldSelect, Options: []option{
-				{"", "As the amounts show"}, {"point", "Point: 1,000.50"}, {"comma", "Comma: 1.000,50"},
-			}},
-			{Name: "account", Label: "Bank account", Hint: "That of a CSV file, if its balances do not tell, or one in a camt.053 file that the billing settings lack."},
-			{Name: "opening", Label: "Opening balance", Hint: "For CSV, from the bank's statement. The two balances show that no row is missing."},
-			{Name: "closing", Label: "Closing balance"},
-			{Name: "closing-day", Label: "Day of the closing balance", Hint: "Such as 2027-03-31. Empty means the day of the last row."},
-			{Name: "unchecked", Label: "Without balances", Kind: fieldTicks, Options: []option{{"yes", "Accept the file unchecked"}}},
-			encodingField(),
-		},
-		Plan: req.planStatement,
-	}, nil
-}
-
-func (req *request) planStatement() (*plan, error) {
-	o := bankfile.Options{
-		Encoding: req.value("encoding"), Decode: textfile.ChosenReader, Currency: req.value("currency"), DateOrder: req.value("date-order"),
-		Opening: req.value("opening"), Closing: req.value("closing"), Unchecked: req.value("unchecked") != "",
-		DecimalMark: req.value("decimal-mark"), Account: req.value("account"), ClosingDay: req.value("closing-day"),
-	}
-	line := []string{"billing", "import", "FILE"}
-	for column := range strings.Lines(req.value("columns")) {
-		if column = strings.TrimSpace(column); column != "" {
-			o.Columns = append(o.Columns, column)
-			line = append(line, "--column", column)
-		}
-	}
-	for _, name := range []string{"currency", "date-order", "decimal-mark", "account", "opening", "closing", "closing-day", "encoding"} {
-		if req.value(name) != "" {
-			line = append(line, "--"+name+"="+req.value(name))
-		}
-	}
-	if o.Unchecked {
-		line = append(line, "--unchecked")
-	}
-	var last store.BankLayout
-	if err := req.view(func(tx *store.ReadTx) error { last = tx.BankLayout(); return nil }); err != nil {
-		return nil, err
-	}
-	o.Last = func() store.BankLayout { return last }
-	file, err := bankfile.Read(req.file("file"), o)
-	if err != nil {
-		return nil, err
-	}
-	var planned *invoice.ImportPlan
-	if err := req.view(func(tx *store.ReadTx) (err error) { planned, err = invoice.PlanImport(tx, file.Import); return err }); err != nil {
-		return nil, err
-	}
-	p := &plan{
-		Rows: importDifferences(planned), Notes: append(file.Notes, planned.Summary()),
-		Lines: []string{req.reasoned(line...)}, Reason: "Bank statement", Dangerous: true,
-	}
-	p.Warnings = planned.Warnings()
-	if planned.Booked+planned.Waiting > 0 {
-		p.Button = "Import " + counted(planned.Booked+planned.Waiting, "payment", "payments")
-	} else if planned.HasNews() {
-		p.Button = "Record the balances"
-	}
-	p.Do = func() (*outcome, error) {
-		result, err := req.execute(planned.Command(file.Import))
-		return &outcome{Message: invoice.CountsOf(result).Summary()}, err
-	}
-	return p, nil
-}
-
-func importDifferences(planned *invoice.ImportPlan) (rows []difference) {
-	for _, p := range planned.Payments {
-		rows = append(rows, difference{Subject: paymentText(&p), After: upperFirst(p.Planned())})
-	}
-	return rows
-}
-
 func paymentText(p *invoice.BankPayment) string {
 	return fmt.Sprintf("%s, %s %s, %s", p.Day, groupDigits(p.Amount), p.Currency, cmp.Or(p.Payer, p.Reference))
 }
 
-func decisionDifference(v *visible.View, p *invoice.BankPayment, registrar string) difference {
-	d := difference{Subject: paymentText(p), Before: upperFirst(p.Outcome()), After: "Dismissed"}
+func decisionDifference(tx *store.ReadTx, v *visible.View, p *invoice.BankPayment, registrar string) difference {
+	d := difference{Subject: paymentText(p), Before: upperFirst(withRegistrarName(tx, *p).Outcome()), After: "Dismissed"}
+	payee := sponsorName(tx, registry.RegistrarID(registrar))
 	if registrar != "" {
-		d.After = "Booked to " + registrar
+		d.After = "Booked to " + payee
 	}
 	if part, isLimited := v.ReturnedPart(p.Number, registrar); isLimited && part.IsZero() {
 		d.Problem = "The customer has nothing of the payment that this returns: dismiss it"
 	} else if isLimited {
-		d.After = formatMoney(part, p.Currency) + " booked to " + registrar + ", who got no more of the payment. The rest waits"
+		d.After = formatMoney(part, p.Currency) + " booked to " + payee + ", who got no more of the payment. The rest waits"
 	}
 	return d
 }
@@ -228,7 +155,7 @@ func bankEffects(tx *store.ReadTx, v *visible.View, body any) []difference {
 	switch c := body.(type) {
 	case *fsmpb.BillingImport:
 		if planned, err := invoice.PlanImport(tx, c); err == nil {
-			return importDifferences(planned)
+			return importDifferences(tx, v, planned)
 		}
 	case *fsmpb.BillingWaive:
 		if r, err := v.PaymentRequest(c.GetPaymentRequest()); err == nil {
@@ -243,7 +170,7 @@ func bankEffects(tx *store.ReadTx, v *visible.View, body any) []difference {
 			return divisionDifferences(v, p, c.GetShares())
 		default:
 			p.SimilarRows = v.SimilarRows(p.Number, registry.RegistrarID(c.GetRegistrar()))
-			return []difference{decisionDifference(v, p, c.GetRegistrar())}
+			return []difference{decisionDifference(tx, v, p, c.GetRegistrar())}
 		}
 	}
 	return nil
@@ -252,7 +179,10 @@ func bankEffects(tx *store.ReadTx, v *visible.View, body any) []difference {
 // differsFromField returns the field with which staff confirm that a payment booked by hand is not
 // the similar payment from a bank statement.
 func differsFromField() field {
-	return field{Name: "differs-from", Label: "Differs from entry", Hint: "Only after a refusal: the number that it names, if that entry is another payment."}
+	return field{
+		Name: "differs-from", Label: "Is not the payment with the number",
+		Hint: "Leave this empty, unless you are told that a like payment is in the books. If that is another one, enter the number that you are told.",
+	}
 }
 
 // differsFrom reads the field of differsFromField. It returns the ledger row, and the equivalent
@@ -269,15 +199,20 @@ func (req *request) differsFrom() (row uint64, flags []string, err error) {
 }
 
 func assignPayments(req *request) (*change, error) {
-	choices := []option{{"", "Choose"}}
+	var choices []option
+	h := head{Title: "Assign payments", Subtitle: "A debit or a reversal is taken from the registrar's account.", Crumbs: paymentCrumbs()}
 	err := req.view(func(tx *store.ReadTx) error {
-		for _, r := range tx.Registrars() {
-			choices = append(choices, option{string(r.ID), string(r.ID) + " " + r.Name})
+		choices = req.sponsorOptions(tx, "Choose")
+		number, _ := strconv.ParseUint(req.value("key"), 10, 63) // a parse error gives a number that no payment has
+		if p, err := req.visibleIn(tx).Payment(number); err == nil && len(req.values("key")) == 1 {
+			h.Title, h.Subtitle = "Assign a payment", strings.TrimSuffix(paymentText(p)+": "+p.Text, ": ")
+		} else if count := len(req.values("key")); count > 1 {
+			h.Title = "Assign " + counted(count, "payment", "payments")
 		}
 		return nil
 	})
 	return &change{
-		Head: head{Title: "Assign payments", Subtitle: "A debit or a reversal is taken from the registrar's account.", Crumbs: paymentCrumbs()}, Back: paymentsPath,
+		Head: h, Back: paymentsPath,
 		Fields: []field{
 			{Name: "key", Kind: fieldHidden}, {Name: "to", Label: "Registrar", Kind: fieldSelect, Options: choices},
 			{Name: "request", Label: "Or a direct customer", Hint: "The reference that they should have quoted, or their domain name.", Mono: true},
@@ -313,7 +248,8 @@ func (req *request) planDecisions(verb, registrar string) (*plan, error) {
 	if len(keys) == 0 {
 		return &plan{Notes: []string{"Tick payments in the list first."}}, nil
 	}
-	return p, req.readVisible(func(v *visible.View) error {
+	return p, req.view(func(tx *store.ReadTx) error {
+		v := req.visibleIn(tx)
 		for _, key := range keys {
 			number, _ := strconv.ParseUint(key, 10, 63) // a parse error gives a number that no payment has
 			payment, err := v.Payment(number)
@@ -326,7 +262,7 @@ func (req *request) planDecisions(verb, registrar string) (*plan, error) {
 				payment.SimilarRows, differsFrom = rows, slices.Max(rows)
 				line = append(line, fmt.Sprint("--differs-from=", differsFrom))
 			}
-			d := decisionDifference(v, payment, registrar)
+			d := decisionDifference(tx, v, payment, registrar)
 			switch {
 			case d.Problem != "":
 			case payment.State == string(store.BankBooked) || (registrar == "" && payment.State == string(store.BankDismissed)):

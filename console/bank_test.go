@@ -18,14 +18,15 @@ func TestStoryBankStatement(t *testing.T) {
 	own.get("/registrars/registrar-a/pay-in").has(reference)
 	table := "Day;amount;currency;payer;text;balance\n2027-03-01;71,00;EUR;A;" + reference + ";71\n2027-03-02;29,00;EUR;=Somebody;<b>;100\n2027-03-03;-3;EUR;Bank;charges;97\n"
 	upload := func(content string) *page {
-		return finance.get("/billing").follow("Bank payments").follow("Import a statement").submit(showChanges, "file", content, "columns", "date=Day", "opening", "0", "closing", "97")
+		return finance.get("/billing").follow("Bank payments").follow("Import a statement").submit(showChanges, "file", content).
+			submit(showChanges, "column-date", "0", "opening", "0", "closing", "97")
 	}
 	upload(strings.Replace(table, ";97", ";98", 1)).has("othing was booked", "line 4")
-	upload(table).has("Booked to registrar-a", "from 0.00 to 97.00 EUR").submit("Import 3 payments").has("1 booked, 2 waiting", "=Somebody", "<b>")
+	upload(table).has("Booked to Registrar registrar-a", "from 0.00 to 97.00 EUR").submit("Import 3 payments").has("1 booked, 2 waiting", "=Somebody", "<b>")
 	upload(table).has("Imported before, as payment 3").lacks("Import 3 payments")
 	finance.get("/billing/payments").follow("Assign").submit(showChanges, "to", "registrar-a").submit("Assign 1 payment", "reason", "phoned").lacks("=Somebody")
 	finance.get("/billing/dismiss?key=3").submit("Dismiss 1 payment", "reason", "charges").has("There is no such payment")
-	finance.get("/billing/payments?show=all").has("Dismissed", "Booked to registrar-a").lacks("=Somebody")
+	finance.get("/billing/payments?show=all").has("Dismissed", "Booked to Registrar registrar-a").lacks("=Somebody")
 	own.get("/registrars/registrar-a/ledger").has("71.00", "29.00")
 	own.get("/billing/payments").is(403)
 	s.as(t, "auditor").get("/billing/import").is(403)

@@ -35,6 +35,7 @@ func billingRoutes() []route {
 		{Path: yearPath, Access: calls.AccessTo(clusterpb.Admin_Billing_FullMethodName).ForStaff(), Page: showYear},
 		{Path: yearFilePath, Access: calls.AccessTo(clusterpb.Admin_Billing_FullMethodName).ForStaff(), Page: downloadYear},
 		{Path: "/billing/invoices", Access: staff, List: listAllInvoices},
+		{Path: invoiceArchivePath, Access: staff, Page: downloadInvoices},
 		{Path: "/billing/unpaid", Access: staff, List: listUnpaid},
 		{Path: "/billing/incomplete", Access: staff, List: listIncomplete},
 		{Path: "/billing/close", Access: calls.AccessToSend(&fsmpb.BillingClose{}), Change: closeMonth},
@@ -82,7 +83,7 @@ func listClosedMonths(req *request) (*list, error) {
 		}},
 		Columns: []column{
 			{Name: "month", Label: "Month"}, {Name: "closed_at", Label: "Closed"}, {Name: "by", Label: "By"}, {Name: "invoices", Label: "Invoices", Right: true},
-			{Label: "Lines"}, {Label: "Balances"}, {Label: "Revenue"}, {Label: "Rows"}, {Label: "Tax"}, {Label: "Direct sales"}, {Label: "Gifts"},
+			{Label: "Documents"}, {Label: "Lines"}, {Label: "Balances"}, {Label: "Revenue"}, {Label: "Rows"}, {Label: "Tax"}, {Label: "Direct sales"}, {Label: "Gifts"},
 		},
 		NewestFirst: true, Empty: "No month is closed yet.",
 	}
@@ -93,6 +94,7 @@ func listClosedMonths(req *request) (*list, error) {
 		cells := []cell{
 			{Text: m.Month, Class: "nw"}, {Text: m.ClosedAt[:len("2027-04-01")], Value: m.ClosedAt, Class: "nw"}, {Text: cmp.Or(m.By, "automatically")},
 			{Text: formatCount(m.Documents), Value: fmt.Sprint(m.Documents), URL: withQuery("/billing/invoices", "month", m.Month)},
+			{Text: "invoices.zip", URL: withQuery(invoiceArchivePath, "month", m.Month)},
 		}
 		for _, what := range invoice.Exports() {
 			cells = append(cells, cell{Text: what + ".csv", URL: withQuery("/billing/export", "month", m.Month, "what", what)})

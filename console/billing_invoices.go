@@ -7,6 +7,8 @@ import (
 
 	"cadastre/query/invoice"
 	"cadastre/query/invoice/pdf"
+	"cadastre/query/search"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -26,10 +28,10 @@ func (req *request) invoiceList(h head, id registry.RegistrarID) (*list, error) 
 	open := map[string]invoice.OpenInvoice{}
 	l := &list{
 		Head: h, NewestFirst: true, Empty: "There is no " + req.such() + "invoice.",
-		Filters: []field{{Name: "q", Label: "Number or registrar"}, {Name: "month", Label: "Month", Hint: "YYYY-MM"}},
+		Filters: []field{{Name: "q", Label: "Number, buyer or domain"}, {Name: "month", Label: "Month", Hint: "YYYY-MM"}},
 		Columns: []column{
 			{Name: "number", Label: "Number"}, {Name: "type", Label: "What"},
-			{Name: "registrar", Label: "Registrar"}, {Name: "month", Label: "Month"}, {Name: "issued_on"},
+			{Name: "registrar", Label: "Billed to"}, {Name: "month", Label: "Month"}, {Name: "issued_on"},
 			{Name: "net"}, {Name: "tax"}, {Name: "total", Label: "Total", Right: true},
 			{Name: "currency", Label: "Currency"}, {Name: "state", Label: "State"}, {Label: "UBL"}, {Label: "To do"},
 		},
@@ -40,7 +42,6 @@ func (req *request) invoiceList(h head, id registry.RegistrarID) (*list, error) 
 	l.Each = func(after string, yield func(row) bool) error {
 		before, err := numberCursor(after, 1<<63)
 		month := req.value("month")
-		search := strings.ToLower(req.value("q"))
 		if month != "" && err == nil {
 			_, err = registry.ParseMonth(month)
 		}
@@ -48,9 +49,10 @@ func (req *request) invoiceList(h head, id registry.RegistrarID) (*list, error) 
 			return err
 		}
 		return req.view(func(tx *store.ReadTx) error {
+			v, fits := req.visibleIn(tx), req.invoiceFilter(tx)
 			tx.InvoicesBefore(id, before, func(i *store.Invoice) bool {
-				matches := (month == "" || month == i.Month.String()) && strings.Contains(strings.ToLower(i.Number+" "+string(i.Registrar)), search)
-				return req.ctx.Err() == nil && (!matches || yield(req.invoiceRow(i, open[i.Number])))
+				matches := (month == "" || month == i.Month.String()) && fits(i)
+				return req.ctx.Err() == nil && (!matches || yield(req.invoiceRow(v, i, open[i.Number])))
 			})
 			return req.ctx.Err()
 		})
@@ -63,7 +65,27 @@ func (req *request) invoiceList(h head, id registry.RegistrarID) (*list, error) 
 	})
 }
 
-func (req *request) invoiceRow(i *store.Invoice, open invoice.OpenInvoice) row {
+// invoiceFilter returns what reports whether a document fits ?q=.
+func (req *request) invoiceFilter(tx *store.ReadTx) func(*store.Invoice) bool {
+	text := req.value("q")
+	v, matches, hasName, lower := req.visibleIn(tx), search.Matcher(text), itemFilter(text), strings.ToLower(text)
+	isBuyer := map[registry.RegistrarID]bool{}
+	for _, r := range tx.Registrars() {
+		isBuyer[r.ID] = matches(r.Name)
+	}
+	return func(i *store.Invoice) bool {
+		if strings.Contains(strings.ToLower(i.Number+" "+string(i.Registrar)), lower) {
+			return true
+		}
+		if i.Direct == nil {
+			return isBuyer[i.Registrar]
+		}
+		// The first test of the name spares nearly all invoices the lookups of the second, which applies the viewer's rights.
+		return hasName(i.Direct.Items) || (matches(i.Direct.Buyer.Name) && v.WhoBought(i).Matches(matches))
+	}
+}
+
+func (req *request) invoiceRow(v *visible.View, i *store.Invoice, open invoice.OpenInvoice) row {
 	s := invoice.Summary(i)
 	home := pathTo("registrars", string(i.Registrar))
 	what := cell{Text: keyText(s.Type), Value: s.Type}
@@ -74,6 +96,8 @@ func (req *request) invoiceRow(i *store.Invoice, open invoice.OpenInvoice) row {
 	switch {
 	case open.DaysOverdue > 0:
 		state = cell{Text: open.Open + " overdue since " + open.DueOn, Value: "overdue", Class: "st stop"}
+	case i.Direct != nil && i.Gross().IsNegative() && v.IsRefundOwed(i.Direct.Request):
+		state = cell{Text: "A refund is owed", Value: "settled", Class: "st wait"}
 	case open.Number != "":
 		state = cell{Text: open.Open + " due by " + open.DueOn, Value: "open", Class: "st wait"}
 	}
@@ -86,8 +110,15 @@ func (req *request) invoiceRow(i *store.Invoice, open invoice.OpenInvoice) row {
 	if i.Net.IsPositive() {
 		correct = linkCell(req.allowedLink("Credit note", withQuery(home+"/book", "kind", "credit", "invoice", s.Number)))
 	}
+	buyer := cell{Text: s.Registrar}
+	if i.Direct != nil {
+		buyer = cell{Text: "A direct customer", Value: s.Registrar, Customer: v.WhoBought(i)}
+		if number := v.CustomerOfRequest(i.Direct.Request); number != 0 {
+			buyer.Text, buyer.URL = fmt.Sprint("Customer ", number), customerAddress(number)
+		}
+	}
 	return row{Cursor: fmt.Sprint(i.Sequence), Cells: []cell{
-		number, what, {Text: s.Registrar}, {Text: s.Month, Class: "nw"}, {Text: s.IssuedOn},
+		number, what, buyer, {Text: s.Month, Class: "nw"}, {Text: s.IssuedOn},
 		{Text: s.Net}, {Text: s.Tax}, priceCell(i.Gross(), i.Currency), {Text: s.Currency}, state, ubl, correct,
 	}}
 }
@@ -125,15 +156,23 @@ func downloadInvoice(req *request) error {
 	if ending != ".pdf" && ending != ".xml" {
 		return notFound("An invoice is a .pdf or an .xml file")
 	}
+	return req.sendDocument(ending, func(v *visible.View) (*invoice.InvoiceDocument, error) {
+		return v.Invoice(registry.RegistrarID(req.path("registrar")), strings.TrimSuffix(name, ending))
+	})
+}
+
+func errTooManyDownloads() error {
+	return &registry.Error{Code: registry.CodeOverloaded, Reason: "Too many downloads are under way. Try again when one has ended"}
+}
+
+// sendDocument answers with an invoice or a payment request. ending is ".pdf" or ".xml".
+func (req *request) sendDocument(ending string, read func(*visible.View) (*invoice.InvoiceDocument, error)) error {
 	if !req.server.exports.Take(req.Registrar) { // rendering an invoice occupies a processor for a moment
-		return &registry.Error{Code: registry.CodeOverloaded, Reason: "Too many downloads are under way. Try again when one has ended"}
+		return errTooManyDownloads()
 	}
 	defer req.server.exports.Release(req.Registrar)
 	var d *invoice.InvoiceDocument
-	err := req.view(func(tx *store.ReadTx) (err error) {
-		d, err = req.visibleIn(tx).Invoice(registry.RegistrarID(req.path("registrar")), strings.TrimSuffix(name, ending))
-		return err
-	})
+	err := req.readVisible(func(v *visible.View) (err error) { d, err = read(v); return err })
 	if err != nil {
 		return err
 	}
@@ -145,6 +184,6 @@ func downloadInvoice(req *request) error {
 			return err
 		}
 	}
-	_, err = req.download(name, contentType).Write(content)
+	_, err = req.download(d.FileName()+ending, contentType).Write(content)
 	return err
 }

@@ -20,6 +20,8 @@ const (
 	maxCustomerRows = 200
 )
 
+func customerCrumbs() []link { return []link{{Text: "Customers", URL: customersPath}} }
+
 func customerAddress(number uint64) string {
 	return withQuery(customerPath, "number", fmt.Sprint(number))
 }
@@ -94,12 +96,12 @@ func (p *customerPage) load() (err error) {
 func (p *customerPage) headline() (head, error) {
 	c := p.customer
 	if c.Number == 0 {
-		return head{Title: "Customer " + p.value("contact"), Crumbs: requestCrumbs()}, nil
+		return head{Title: "Customer " + p.value("contact"), Crumbs: customerCrumbs()}, nil
 	}
 	// no name here: browsers keep the titles of tabs
-	h := head{Tab: fmt.Sprint("Customer ", c.Number), Crumbs: requestCrumbs()}
+	h := head{Tab: fmt.Sprint("Customer ", c.Number), Crumbs: customerCrumbs()}
 	if len(c.Contacts) > 0 {
-		h.Actions = append(h.Actions, correctionLink(c.Contacts[0], false))
+		h.Actions = append(h.Actions, registrationFor(c.Contacts[0]), correctionLink(c.Contacts[0], false))
 	}
 	for _, a := range c.Accounts {
 		if free := invoice.Repayable(a.Credit, a.Reserved, a.Currency); free != "" {

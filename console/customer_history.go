@@ -63,7 +63,7 @@ func (p *customerPage) eventsOfRequest(stored *registry.PaymentRequest, r *invoi
 		events = append(events, customerEvent{day: paid.Day, what: what, amount: amount, reference: reference, action: p.takeBackCell(stored, paid.Row)})
 	}
 	for _, i := range p.v.RequestInvoices(stored) {
-		cells := p.invoiceRow(i, invoice.OpenInvoice{}).Cells
+		cells := p.invoiceRow(p.v, i, invoice.OpenInvoice{}).Cells
 		s := invoice.Summary(i)
 		events = append(events, customerEvent{
 			day: s.IssuedOn, what: cells[1].Text, amount: s.Total + " " + s.Currency,

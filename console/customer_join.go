@@ -73,9 +73,11 @@ func (req *request) addJoin(v *visible.View, p *plan, from, into uint64) error {
 }
 
 func joinRow(v *visible.View, c *fsmpb.CustomerJoin) (difference, error) {
-	before, errFrom := v.CustomerToJoin(c.GetFrom())
-	after, errInto := v.CustomerToJoin(c.GetInto())
-	return difference{Subject: fmt.Sprintf("Join %d with %d", c.GetFrom(), c.GetInto()), Before: before, After: after}, cmp.Or(errFrom, errInto)
+	from, into := c.GetFrom(), c.GetInto()
+	one, errFrom := v.CustomerToJoin(from)
+	other, errInto := v.CustomerToJoin(into)
+	after := fmt.Sprintf("Customer %d, with %s", into, cmp.Or(v.MoneyOfCustomer(from, into), "no money"))
+	return difference{Subject: fmt.Sprintf("Join %d with %d", from, into), Before: one + "\n" + other, After: after}, cmp.Or(errFrom, errInto)
 }
 
 func (req *request) planJoin() (*plan, error) {

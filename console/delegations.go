@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -58,7 +59,8 @@ func failingDelegations(req *request) (*list, error) {
 	}
 	sponsor := req.Registrar
 	if req.isStaff() {
-		l.Columns[1].Label, l.Filters = "Registrar", append(l.Filters, field{Name: "registrar", Label: "Registrar"})
+		choice, errChoice := req.withRegistrarChoice([]field{{Name: "registrar", Label: "Registrar"}}, "registrar", "Any")
+		l.Columns[1].Label, l.Filters, err = "Registrar", append(l.Filters, choice...), cmp.Or(err, errChoice)
 		sponsor = registry.RegistrarID(req.value("registrar"))
 	}
 	l.IsByName = true

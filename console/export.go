@@ -31,7 +31,7 @@ func (req *request) export(l *list, ending string) error {
 		return &registry.Error{Code: registry.CodeOverloaded, Reason: "Too many exports are under way. Try again when one has ended"}
 	}
 	defer req.server.exports.Release(req.Registrar)
-	b, err := l.read("", rowsPerBatch)
+	b, err := req.readToExport(l, "")
 	if err != nil {
 		return err
 	}
@@ -57,10 +57,20 @@ func (req *request) export(l *list, ending string) error {
 		if err := req.ctx.Err(); err != nil {
 			return err
 		}
-		if b, err = l.read(b.next, rowsPerBatch); err != nil {
+		if b, err = req.readToExport(l, b.next); err != nil {
 			return err
 		}
 	}
+}
+
+// readToExport reads a batch. A download has no customer's name, but one that is filtered by a name
+// tells whose rows these are, so that is recorded.
+func (req *request) readToExport(l *list, after string) (batch, error) {
+	b, err := l.read(after, rowsPerBatch)
+	if err == nil && req.value("q") != "" {
+		err = req.nameCustomers(l, b.rows)
+	}
+	return b, err
 }
 
 // exported returns the result of text for each column that is exported, which is each column with a

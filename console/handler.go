@@ -100,6 +100,9 @@ func (req *request) answerList(r *route) error {
 	if err != nil || l == nil {
 		return err
 	}
+	if err := req.nameRegistrars(l, ending != ""); err != nil {
+		return err
+	}
 	return req.serveList(l, ending)
 }
 

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"cadastre/query/visible"
 	"cadastre/registry/idn"
 )
 
@@ -86,6 +87,10 @@ type cell struct {
 	Blank bool
 	// IsMessage marks a refusal, a finding or another message of the program; see words.go.
 	IsMessage bool
+	// Customer, if set, takes the place of Text on the page of a list; see nameCustomers.
+	Customer visible.Who
+	// Links are shown in place of a Text: what can be done with the row.
+	Links []link
 }
 
 // scanStop is the error with which list.Each ends a search that has read as many rows as it may. A
@@ -174,10 +179,9 @@ func (req *request) matchesPrefix(name string) bool {
 // eachOfRows returns a list.Each function for rows in memory. It yields the rows that have a word
 // beginning with search, and uses their positions as cursors.
 func eachOfRows(rows []row, search string) func(string, func(row) bool) error {
-	search = " " + strings.ToLower(search)
+	search = " " + plainWords(search)
 	matches := func(c cell) bool {
-		text := " " + strings.ToLower(c.Text)
-		return strings.Contains(text, search) || strings.Contains(idn.DisplayText(text), search)
+		return search == " " || strings.Contains(plainWords(idn.DisplayText(" "+c.Text)), search) || strings.Contains(plainWords(" "+c.Text+" "+c.Value), search)
 	}
 	return func(after string, yield func(row) bool) error {
 		first, err := strconv.Atoi(cmp.Or(after, "0"))
@@ -219,6 +223,9 @@ func (req *request) serveList(l *list, ending string) error {
 	var b batch
 	if err == nil {
 		b, err = l.read(req.r.Form.Get("after"), rowsPerPage)
+	}
+	if err == nil {
+		err = req.nameCustomers(l, b.rows)
 	}
 	if err == nil {
 		page.Total, err = req.totalOf(l, &b)

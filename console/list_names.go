@@ -81,7 +81,9 @@ func (req *request) setSortedRows(l *list, rows []row, o listOrder) error {
 		return err
 	}
 	listing.SortAsWritten(alphabet, rows, row.name)
-	if at := slices.IndexFunc(l.Columns, func(c column) bool { return c.Name == o.column }); at > 0 {
+	if at := slices.IndexFunc(l.Columns, func(c column) bool { return c.Name == o.column }); at > 0 && l.Columns[at].hasRegistrars() {
+		listing.SortAsWritten(alphabet, rows, func(r row) string { return r.Cells[at].Text })
+	} else if at > 0 {
 		slices.SortStableFunc(rows, func(a, b row) int { return strings.Compare(a.Cells[at].exported(), b.Cells[at].exported()) })
 	}
 	l.downloadSort = o.column

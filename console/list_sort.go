@@ -85,7 +85,7 @@ func sortRows(l *list, o listOrder, alphabet *listing.Alphabet) {
 	rows := make([]keyed, len(l.Rows))
 	for i, r := range l.Rows {
 		rows[i] = keyed{row: r, isText: 1, text: alphabet.Key(strings.ToLower(listing.WithWrittenNames(r.Cells[at].Text)))}
-		if number, isNumber := cellNumber(r.Cells[at].exported()); isNumber {
+		if number, isNumber := cellNumber(r.Cells[at].exported()); isNumber && !l.Columns[at].hasRegistrars() {
 			rows[i].isText = 0
 			rows[i].number = number
 		}

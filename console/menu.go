@@ -59,6 +59,7 @@ var staffMenu = []menuGroup{
 	{"Accounts", []menuItem{
 		{Text: "Orders", URL: "/do"},
 		{Text: "Registrars", URL: "/registrars"},
+		{Text: "Customers", URL: customersPath, isUsed: (*visible.View).UsesDirectRegistration},
 		{Text: "Billing", URL: "/billing", count: countBillingWaits},
 		{Text: "People", URL: "/people"},
 		{Text: "API tokens", URL: "/api-tokens", isUsed: (*visible.View).UsesAPITokens},

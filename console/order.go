@@ -56,6 +56,10 @@ type ordering struct {
 	years uint32
 	// newHosts are name servers outside the registry, whose host objects are created first.
 	newHosts []string
+	// holders are the returning customers who fit the form. holder has the id and the description of
+	// whoever gets the name.
+	holders holderChoice
+	holder  option
 	// newContact is a registrant who is created first.
 	newContact *orderItem
 	notes      []string

@@ -45,19 +45,10 @@ func (o *ordering) newCustomerFields() []field {
 }
 
 func customerFields(o *ordering, i *orderItem) []field {
-	customer := o.newCustomerFields()
-	for n := range customer {
-		customer[n].Required = false // a known registrant needs none of them
-	}
 	usual := registrationFields(o, i)
-	years := usual[0]
-	known := usual[1]
-	servers := usual[2]
-	rest := usual[3:]
-	known.Label = "Or a known registrant"
-	known.Hint = "The id of a contact, in place of the name and address above."
+	years, servers, rest := usual[0], usual[2], usual[3:]
 	rest[0].Hint = "Such as admin:jd1 tech:jd2. The registrant takes the roles that the TLD requires and that you leave out."
-	fields := slices.Concat([]field{years, servers}, customer, []field{known, newContactIDField()}, rest)
+	fields := slices.Concat([]field{years, servers}, o.holderFields(), rest)
 	if o.billsTypedName() { // a payment request cannot carry these
 		return slices.DeleteFunc(fields, func(f field) bool {
 			return slices.Contains(laterFields(), f.Name) && o.value(f.Name) == ""
@@ -79,26 +70,17 @@ func newContactIDField() field {
 }
 
 func composeForCustomer(o *ordering, i *orderItem) error {
-	holder := o.value("registrant")
-	fields := o.newCustomerFields()
 	isThin := i.tld.Policy.DataModel == registry.DataModelThin ||
 		(slices.Contains(o.registrar.ThinTLDs, i.tld.Name) && i.tld.Policy.DataModel == registry.DataModelPerRegistrar)
-	isEntered := slices.ContainsFunc(fields, func(f field) bool { return o.value(f.Name) != "" })
-	switch {
-	case isThin && (isEntered || holder != ""):
+	if isThin && (o.hasEntered(o.newCustomerFields()) || o.value("registrant") != "") {
 		return invalid("person", "Leave the registrant empty: names in ."+string(i.tld.Name)+" have no contacts")
-	case isEntered && holder != "":
-		return invalid("registrant", "Give either a new registrant or the id of a known one")
-	case !isThin && holder == "":
-		if err := requireFilled(o.filled(fields)); err != nil {
-			return err
-		}
-		o.newContact = &orderItem{name: o.value("new_id")}
-		if err := composeNewContact(o, o.newContact); err != nil {
-			return err
-		}
-		holder = o.newContact.name
 	}
+	if !isThin {
+		if err := o.enteredHolder(); err != nil {
+			return err
+		}
+	}
+	holder := o.holder.Value
 	parts, err := o.parseParts("", i)
 	if err != nil {
 		return err
@@ -110,6 +92,7 @@ func composeForCustomer(o *ordering, i *orderItem) error {
 	}
 	i.shows("Domain name", "", displayOrderName(i.name))
 	o.composeCreate(i, holder, parts)
+	o.showHolder(i)
 	if o.newContact != nil {
 		for _, row := range o.newContact.changes {
 			i.shows(row.Subject, "", row.After)
@@ -157,7 +140,7 @@ func (o *ordering) sendWithContact(send func() (*outcome, error)) (*outcome, err
 	}
 	if _, left := o.exchange(nil, &eppxml.ContactDelete{ID: contact.name}); left != nil {
 		refusal := cmp.Or(strings.TrimSuffix(o.explain(err), "."), "Not done")
-		return nil, conflicting(refusal + ". The contact " + contact.name + " was created: enter it as a known registrant")
+		return nil, conflicting(refusal + ". The contact " + contact.name + " was created: enter it as a returning customer")
 	}
 	return nil, err
 }

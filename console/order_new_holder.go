@@ -10,25 +10,25 @@ import (
 
 const newHolderTitle = "Give to a new holder"
 
-// newHolderOrder returns the order that creates a contact and makes it replace the registrant and
+// newHolderOrder returns the order that makes a new or a known contact replace the registrant and
 // all other contacts of a domain.
 func newHolderOrder() order {
 	return order{
 		kind: registry.KindDomain, verb: "give", title: newHolderTitle,
 		subtitle: "Enter who is to hold the name. They take the place of the registrant and of all other contacts.",
 		action:   "Hand over", done: "Handed over", line: "update", isEdit: true, isDangerous: true,
-		fields: func(o *ordering, _ *orderItem) []field {
-			return append(o.newCustomerFields(), newContactIDField())
-		},
+		fields:  func(o *ordering, _ *orderItem) []field { return o.holderFields() },
 		compose: composeNewHolder,
 	}
 }
 
 func composeNewHolder(o *ordering, i *orderItem) error {
-	holder := o.value("new_id")
-	o.newContact = &orderItem{name: holder}
-	if err := composeNewContact(o, o.newContact); err != nil {
+	if err := o.enteredHolder(); err != nil {
 		return err
+	}
+	holder := o.holder.Value
+	if registry.ContactID(holder).Key() == i.domain.Registrant.Key() {
+		return invalid("registrant", "They hold the name already")
 	}
 	roles := slices.Clone(i.tld.Policy.RequiredContacts)
 	for _, link := range i.domain.Contacts {
@@ -43,7 +43,10 @@ func composeNewHolder(o *ordering, i *orderItem) error {
 		}
 	}
 	o.composeUpdate(i, want, holder)
-	i.changes = append(i.changes, o.newContact.changes...)
+	o.showHolder(i)
+	if o.newContact != nil {
+		i.changes = append(i.changes, o.newContact.changes...)
+	}
 	o.notes = append(o.notes, "The transfer code ends. The name servers stay as they are.")
 	if o.registrar.House {
 		o.notes = append(o.notes, "The former holder keeps their other names, money and invoices.")

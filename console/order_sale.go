@@ -39,8 +39,8 @@ func (o *ordering) holderOf(i *orderItem) string {
 	switch {
 	case o.fee != eppxml.FeeCreate:
 		return string(i.domain.Registrant)
-	case o.newContact != nil:
-		return o.newContact.name
+	case o.holder.Value != "":
+		return o.holder.Value
 	default:
 		return o.value("registrant")
 	}
@@ -117,6 +117,8 @@ func (o *ordering) planRequests(items []*orderItem) (*plan, error) {
 	}
 	if c := o.newContact; c != nil {
 		p.Rows, p.Lines = append(p.Rows, c.changes...), []string{commandLine(append([]string{"house", "create", "contact", c.name}, c.flags...)...)}
+	} else if o.holder.Value != "" {
+		p.Rows = append(p.Rows, difference{Subject: "Registrant", After: o.holder.Label})
 	}
 	if !mayAsk {
 		p.Notes = []string{"Asking for the payment needs the support role for all TLDs, since the customer's account serves them all."}

@@ -20,7 +20,7 @@ func addAskedPrices(p *plan, v *visible.View, c *fsmpb.BillingRequest) error {
 	var sum money.Amount
 	for _, item := range items {
 		sum = sum.Plus(money.Of(item.GrossMinor))
-		subject := keyText(string(item.Operation)) + " " + displayOrderName(string(item.Name))
+		subject := operationText(string(item.Operation)) + " " + displayOrderName(string(item.Name))
 		p.Rows = append(p.Rows, difference{Subject: subject, After: priceText(&item, request.Currency)})
 	}
 	if request.Due != sum.Format(request.Currency) {

@@ -35,6 +35,8 @@ func paymentRequestRoutes() []route {
 		{Path: paymentRequestsPath + "/pay", Access: books, Change: bookingToRequest("pay", "Book a customer's payment")},
 		{Path: paymentRequestsPath + "/repay", Access: books, Change: bookingToRequest("repay", "Record a repayment")},
 		{Path: noHolderPath, Access: staff, List: listNamesWithoutHolder},
+		{Path: requestFilePath, Access: staff, Page: downloadRequest},
+		{Path: customersPath, Access: staff, List: listCustomers},
 		{Path: customerPath, Access: staff, Page: showCustomer},
 		{Path: joinEqualPath, Access: calls.AccessToSend(&fsmpb.CustomerJoin{}), Change: joinEqualCustomers},
 		{Path: joinPath, Access: calls.AccessToSend(&fsmpb.CustomerJoin{}), Change: joinCustomers},
@@ -55,98 +57,22 @@ func countRequests(v *visible.View, show string) (count int) {
 	return count
 }
 
-func requestColumns() []column {
-	return []column{
-		{Name: "reference", Label: "Reference"}, {Name: "customer", Label: "Customer"}, {Name: "names", Label: "For"}, {Name: "state", Label: "State"},
-		{Name: "pay_by", Label: "Pay by"}, {Name: "due", Label: "Due", Right: true}, {Name: "balance", Label: "Balance", Right: true},
-		{Name: "currency", Label: "Currency"}, {Label: "Payment"}, {Label: "Repayment"}, {Label: "Shortfall"}, {Label: "Order"},
-	}
-}
-
-func listPaymentRequests(req *request) (*list, error) {
-	actions := []link{{Text: "Ask for a payment", URL: paymentRequestsPath + "/new"}}
-	if req.value("show") == visible.RequestsHeld {
-		actions = append(actions, link{Text: "Release names", URL: paymentRequestsPath + "/release"})
-	}
-	return &list{
-		Head: head{
-			Title: "Payment requests", Subtitle: "What direct customers are asked to pay. A balance is money that has bought nothing.",
-			Crumbs: billingCrumbs(), Actions: append(actions, link{Text: "Join equal customers", URL: joinEqualPath}),
-		},
-		Filters: []field{{Name: "reference", Label: "Reference"}, {Name: "show", Label: "Show", Kind: fieldSelect, Options: []option{
-			{"", "Open"}, {visible.RequestsOverdue, "Unpaid and expired"}, {visible.RequestsHeld, "Waiting for the books"},
-			{visible.RequestsWithCredit, "With a balance"},
-		}}},
-		Columns: requestColumns(), Empty: "There is no such payment request.",
-		Each: func(after string, yield func(row) bool) error {
-			return req.readVisible(func(v *visible.View) error {
-				if reference := req.value("reference"); reference != "" {
-					if r, _ := v.PaymentRequest(reference); r != nil && after == "" { // otherwise the list is empty
-						yield(req.requestRow(r.Reference, r))
-					}
-					return nil
-				}
-				requests, err := v.PaymentRequests(visible.RequestFilter{Show: req.value("show"), After: after})
-				if err != nil {
-					return err
-				}
-				for cursor, p := range requests {
-					if !yield(req.requestRow(cursor, new(v.DescribeRequest(p)))) {
-						break
-					}
-				}
-				return req.ctx.Err()
-			})
-		},
-	}, nil
+// operationText names what a customer buys as the forms do.
+func operationText(operation string) string {
+	return keyText(strings.Replace(operation, "create", "register", 1))
 }
 
 // itemsText says what a request is for.
 func itemsText(r *invoice.PaymentRequest) string {
 	var items []string
 	for _, i := range r.Items {
-		text := keyText(i.Operation) + " " + displayOrderName(i.Name)
+		text := operationText(i.Operation) + " " + displayOrderName(i.Name)
 		if i.State == string(registry.ItemVoid) {
 			text += " (" + strings.TrimSuffix("void: "+cmp.Or(i.Withdrawn, i.Refusal), ": ") + ")"
 		}
 		items = append(items, text)
 	}
 	return strings.Join(items, ", ")
-}
-
-func (req *request) requestRow(cursor string, r *invoice.PaymentRequest) row {
-	customer := cell{Text: r.Contact, URL: withQuery(customerPath, "contact", r.Contact)}
-	if r.Contact == "" {
-		customer = cell{Text: "Applicant " + r.Application, URL: withQuery(portalRequestsPath, "q", r.Application)}
-	}
-	if r.Customer != 0 {
-		customer.URL = customerAddress(r.Customer)
-	}
-	items := append([]string{itemsText(r)}, r.Remarks()...)
-	state := cell{Text: keyText(r.State), Value: r.State, Class: "st"}
-	pay := cell{}
-	repay := cell{}
-	if r.State == invoice.RequestUnpaid {
-		state.Class, pay = "st wait", linkCell(req.allowedLink("Book", withQuery(paymentRequestsPath+"/pay", "request", r.Reference, "amount", r.Due)))
-	}
-	if free := invoice.Repayable(r.Balance, r.Reserved, r.Currency); free != "" {
-		repay = linkCell(req.allowedLink("Record", repaymentAddress(r.Reference, free)))
-	}
-	var waive cell
-	if r.IsPartlyPaid() {
-		address := withQuery(paymentRequestsPath+"/waive", "request", r.Reference, "preview", "1")
-		waive = linkCell(req.allowedLink("Waive", address))
-	} else if r.State == invoice.RequestUnpaid && r.RestoreFee() != "" {
-		waive = linkCell(req.allowedLink("Waive the fee", feeWaiverAddress(r.Reference)))
-	}
-	var cancel cell
-	if r.CanCancel {
-		cancel = linkCell(req.allowedLink("Cancel", cancellationAddress(r.Reference)))
-	}
-	return row{Cursor: cursor, Cells: []cell{
-		{Text: r.Reference, Class: "m nw"}, customer, {Text: strings.Join(items, ", ")}, state, {Text: r.PayBy, Class: "nw"},
-		{Text: r.Due}, {Text: r.Balance}, {Text: r.Currency}, pay, repay, waive, cancel,
-	}}
 }
 
 func feeWaiverAddress(reference string) string {
@@ -246,7 +172,10 @@ func (req *request) planRequestBooking(verb string) (*plan, error) {
 			if number := result.GetWaitingPayment(); number != 0 {
 				return &outcome{Message: fmt.Sprintf("Not booked yet: it waits as payment %d. Assign or dismiss it here.", number), Next: paymentsPath}, err
 			}
-			return &outcome{Message: "Booked " + amount + "."}, err
+			if !money.Of(book.GetAmountMinor()).IsPositive() || r.State != invoice.RequestUnpaid {
+				return &outcome{Message: "Booked " + amount + "."}, err
+			}
+			return &outcome{Message: "Booked " + amount + ". Once the request is paid in full, Cadastre carries it out and mails the invoice."}, err
 		},
 		Rows:  []difference{{Subject: r.Reference + " for " + strings.Join(r.Names(), ", "), Before: r.Due + " due, with a balance of " + r.Balance, After: amount}},
 		Lines: []string{req.reasoned(append([]string{"billing", verb, r.Reference}, flags...)...)},

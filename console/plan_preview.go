@@ -38,6 +38,9 @@ func (req *request) previewPlan(words planWords, action *fsmpb.PlanAction, names
 	if final := plans.FinalDeletionsText(preview.Rows); final != "" {
 		p.Warnings = append(p.Warnings, final)
 	}
+	if err := req.nameRegistrarsIn(preview.Rows); err != nil {
+		return nil, err
+	}
 	sample := preview.Sample(maxBulkNames)
 	for _, r := range sample {
 		p.Rows = append(p.Rows, planDifferences(r, hasTicks)...)

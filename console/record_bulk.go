@@ -101,14 +101,15 @@ func (action bulkAction) form(req *request) (*change, error) {
 		return nil, req.redirect(addressWith(action.Order, url.Values{"name": req.values("key")}))
 	}
 	choice, chosen := req.choiceOfNames()
+	fields, err := req.withRegistrarChoice(append([]field{choice}, action.Fields...), "to", "Choose")
 	return &change{
 		Head: head{
 			Title: action.button("names"), Subtitle: strings.TrimSpace(action.Description + " " + chosen),
 			Crumbs: []link{{Text: "Domains", URL: "/domains"}},
 		},
-		Tabs: action.otherActions(req), Back: "/domains", Fields: append([]field{choice}, action.Fields...),
+		Tabs: action.otherActions(req), Back: "/domains", Fields: fields,
 		Plan: func() (*plan, error) { return action.plan(req) },
-	}, nil
+	}, err
 }
 
 func (action bulkAction) plan(req *request) (*plan, error) {

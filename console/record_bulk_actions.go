@@ -72,7 +72,7 @@ func bulkActions() []bulkAction {
 			Path: "/domains/transfer", planWords: planWords{"Transfer", "Transferred", ""},
 			Description: "Gives them to another registrar at once, free of charge.", Action: bulkTransfer,
 			Fields: []field{
-				{Name: "to", Label: "New registrar", Hint: "Its id.", Required: true},
+				{Name: "to", Label: "New registrar", Required: true},
 				{Name: "registrant", Label: "New registrant", Hint: "A contact of the new registrar; it replaces all contacts. " + keeps}, inCase,
 			},
 		},

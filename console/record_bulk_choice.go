@@ -57,7 +57,7 @@ func (req *request) choiceOfNames() (_ field, sentence string) {
 	labels := map[string]string{"q": "Begins with", "tld": "TLD", "status": "State", "ns": "Name server"}
 	options := map[string][]option{"status": req.stateOptions()}
 	_ = req.view(func(tx *store.ReadTx) error { // without the options, the id is shown
-		options["registrar"] = sponsorOptions(tx, "")
+		options["registrar"] = req.sponsorOptions(tx, "")
 		return nil
 	})
 	var parts []string

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -13,7 +14,7 @@ import (
 // contactColumns returns the columns that the console's list of contacts has in addition to those
 // of the command line.
 func contactColumns() []column {
-	return []column{{Label: "Domains"}, {Label: "Country"}, {Label: "Verification"}}
+	return []column{{Name: "domains", Label: "Domains"}, {Name: "country", Label: "Country"}, {Name: "verification", Label: "Verification"}}
 }
 
 func (req *request) contactCells(tx *store.ReadTx, id registry.ContactID) []cell {
@@ -22,16 +23,16 @@ func (req *request) contactCells(tx *store.ReadTx, id registry.ContactID) []cell
 		return make([]cell, len(contactColumns()))
 	}
 	uses := search.UsesOf(tx, id, req.Registrar)
-	domains := cell{Text: "none", Class: "soft"}
+	domains := cell{Text: "none", Value: "0", Class: "soft"}
 	if uses.Count > 0 {
-		domains = cell{Text: counted(uses.Count, "name", "names"), URL: withQuery("/domains", "contact", string(id)), Class: "nw"}
+		domains = cell{Text: counted(uses.Count, "name", "names"), Value: fmt.Sprint(uses.Count), URL: withQuery("/domains", "contact", string(id)), Class: "nw"}
 	}
 	if uses.HasMore {
-		domains.Text = "at least " + counted(uses.Count, "name", "names")
+		domains.Text, domains.Value = "at least "+domains.Text, "at least "+domains.Value
 	}
 	country := cell{Text: disclose.CountryOf(tx, c, disclose.Audience{Registrar: req.Registrar})}
 	if country.Text == "" { // the contact's own page shows the country, and records that it was seen
-		country = cell{Text: "not public", Class: "soft"}
+		country = cell{Text: "not public", Class: "soft", Blank: true}
 	}
 	return []cell{domains, country, verificationCell(c.Checks)}
 }

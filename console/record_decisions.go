@@ -93,7 +93,7 @@ func decideUnlock(req *request, r *record) *change {
 func decideTransfer(req *request, r *record) *change {
 	to := field{Name: "to", Label: "New registrar", Kind: fieldSelect, Required: true}
 	readErr := req.view(func(tx *store.ReadTx) error {
-		to.Options = slices.DeleteFunc(sponsorOptions(tx, "Choose"), func(o option) bool { return o.Value == string(r.Sponsor) })
+		to.Options = slices.DeleteFunc(req.sponsorOptions(tx, "Choose"), func(o option) bool { return o.Value == string(r.Sponsor) })
 		return nil
 	})
 	return &change{
@@ -114,8 +114,12 @@ func decideTransfer(req *request, r *record) *change {
 			if c.GetRegistrant() != "" {
 				arguments = append(arguments, "--registrant", c.GetRegistrant())
 			}
+			names, err := req.registrarNames()
+			if err != nil {
+				return nil, err
+			}
 			p := &plan{
-				Button: "Transfer " + r.Key, Done: r.Key + " is with " + c.GetTo() + " now.", Dangerous: true,
+				Button: "Transfer " + r.Key, Done: r.Key + " is with " + names[c.GetTo()] + " now.", Dangerous: true,
 				Notes: []string{"It happens at once and costs nothing. Locks stay, variants and the hosts below it go along, and the transfer code is void."},
 			}
 			return req.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerTransfer{DomainServerTransfer: c}}, c, arguments...)

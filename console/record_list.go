@@ -5,11 +5,13 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"cadastre/internal/timetext"
 	"cadastre/query/listing"
 	"cadastre/query/namestate"
 	"cadastre/registry"
+	"cadastre/registry/idn"
 	"cadastre/store"
 )
 
@@ -24,6 +26,10 @@ const lockedWithoutCase = "lockedWithoutCase"
 // expiredNames is a pseudo-status for the status filter that selects expired domains. EPP has no
 // status for them.
 const expiredNames = "expired"
+
+// activeNames is a pseudo-status for the status filter that selects the domains that are in the DNS
+// and not expired. EPP's status "ok" leaves out those that have a lock.
+const activeNames = "active"
 
 // list shows the objects of the kind. It has the same filters as the command line.
 func (k recordKind) list(req *request) (*list, error) {
@@ -50,9 +56,7 @@ func (k recordKind) list(req *request) (*list, error) {
 			l.Sortable = append(l.Sortable, name)
 		}
 	}
-	if k.Kind == registry.KindContact {
-		l.Columns = append(l.Columns, contactColumns()...)
-	}
+	l.Columns = append(l.Columns, k.furtherColumns()...)
 	order, err := req.listOrder(l.Sortable)
 	if err != nil {
 		return nil, err
@@ -62,7 +66,7 @@ func (k recordKind) list(req *request) (*list, error) {
 	}
 	return l, req.view(func(tx *store.ReadTx) error {
 		if req.isStaff() {
-			l.Filters = append(l.Filters, field{Name: "registrar", Label: "Registrar", Kind: fieldSelect, Options: sponsorOptions(tx, "Any")})
+			l.Filters = append(l.Filters, field{Name: "registrar", Label: "Registrar", Kind: fieldSelect, Options: req.sponsorOptions(tx, "Any")})
 		}
 		if k.Kind == registry.KindDomain {
 			k.describeDomains(req, tx, l)
@@ -99,14 +103,6 @@ func (k recordKind) setRows(req *request, l *list, order listOrder) error {
 	return nil
 }
 
-func sponsorOptions(tx *store.ReadTx, none string) []option {
-	options := []option{{Label: none}}
-	for _, r := range tx.Registrars() {
-		options = append(options, option{string(r.ID), r.Name})
-	}
-	return options
-}
-
 // describeDomains adds the filters and bulk actions that only the list of domains has.
 func (k recordKind) describeDomains(req *request, tx *store.ReadTx, l *list) {
 	tlds := []option{{Label: "Any"}}
@@ -140,7 +136,7 @@ func (k recordKind) describeDomains(req *request, tx *store.ReadTx, l *list) {
 
 func (req *request) stateOptions() []option {
 	options := []option{
-		{"", "Any"}, {"ok", "Active"}, {expiredNames, "Expired"}, {"inactive", "No name servers"},
+		{"", "Any"}, {activeNames, "Active"}, {expiredNames, "Expired"}, {"inactive", "No name servers"},
 		{"addPeriod", "New"}, {"autoRenewPeriod", "Just renewed automatically"},
 		{"pendingCreate", "Waits for review"}, {"pendingTransfer", "Transfer requested"}, {"pendingDelete", "Deleted"}, {"redemptionPeriod", "Can be restored"},
 		{"pendingRestore", "Being restored"}, {"serverHold", "Taken out of the DNS by the registry"}, {"clientHold", "Taken out of the DNS by its registrar"},
@@ -164,7 +160,9 @@ func (k recordKind) selection(req *request, parameter func(name string) string) 
 	}
 	typed := strings.TrimSuffix(parameter("q"), "*")
 	part := &listing.Part{Prefix: listing.IDPrefix(typed), TLDs: req.TLDs, CreationOrder: parameter("order") == "", MaxRead: maxScannedRows}
-	if k.isNamed() {
+	if k.Kind == registry.KindDomain {
+		part.Prefix = listing.LooseNamePrefix(typed)
+	} else if k.isNamed() {
 		part.Prefix = listing.NamePrefix(typed)
 	}
 	for _, p := range listing.Parameters(k.Kind) {
@@ -178,6 +176,11 @@ func (k recordKind) selection(req *request, parameter func(name string) string) 
 			return nil, nil, notFound("There is no such TLD")
 		case p.Name == "expires_before", p.Name == "created_since", p.Name == "changed_since":
 			value, _ = req.typedZone.inUTC(value)
+		case p.Name == "status" && value == activeNames:
+			value = ""
+			part.Keeps = func(d *registry.Domain) bool {
+				return d.Phase == registry.PhaseNone && d.Shown().IsDelegated() && !namestate.IsExpired(d)
+			}
 		case p.Name == "status" && value == expiredNames:
 			value = ""
 			part.Keeps = namestate.IsExpired
@@ -218,10 +221,30 @@ func (k recordKind) rowOf(req *request, tx *store.ReadTx, found *listing.Row) ro
 			r.Cells[i] = k.cellOf(req.zone, tx, found, names[i], value)
 		}
 	}
-	if isVisible && k.Kind == registry.KindContact {
+	switch {
+	case k.Kind == registry.KindContact:
 		r.Cells = append(r.Cells, req.contactCells(tx, registry.ContactID(r.Key))...)
+	case k.Kind == registry.KindDomain && isVisible:
+		r.Cells = append(r.Cells, make([]cell, len(k.furtherColumns()))...)
+	case k.Kind == registry.KindDomain:
+		d, zone := found.Domain, req.typedZone
+		r.Cells = append(r.Cells,
+			cell{Text: idn.DisplayValid(r.Key)}, domainState(zone, tx, d, tx.Now()), cell{Text: zone.format(d.Shown().ExpiresAt, time.RFC3339)})
 	}
 	return r
+}
+
+// furtherColumns returns the columns that the console has after those of the command line. With
+// them, a download has all that the screen shows.
+func (k recordKind) furtherColumns() []column {
+	switch k.Kind {
+	case registry.KindDomain:
+		return []column{{Name: "written_name"}, {Name: "state"}, {Name: "local_expiry"}}
+	case registry.KindContact:
+		return contactColumns()
+	default:
+		return nil
+	}
 }
 
 // cellOf turns a raw value of the column called name, as the command line lists it, into a cell for
@@ -231,7 +254,7 @@ func (k recordKind) cellOf(tz timeZone, tx *store.ReadTx, found *listing.Row, na
 	case "name":
 		return objectCell(k.Kind, value)
 	case "sponsor":
-		return cell{Text: sponsorName(tx, registry.RegistrarID(value))}
+		return cell{Text: sponsorName(tx, registry.RegistrarID(value)), Value: value}
 	case "statuses":
 		if found.Domain != nil {
 			return domainState(tz, tx, found.Domain, tx.Now())

@@ -65,6 +65,8 @@ type sortedPage struct {
 	order    listOrder
 	column   int
 	alphabet *listing.Alphabet
+	// registrarKeys maps the ids of registrars to the keys of their names, if the list is sorted by them.
+	registrarKeys map[string]string
 	// afterKey is the key of the cursor, "" on the first page.
 	afterKey string
 	kept     []keyedRow
@@ -82,6 +84,14 @@ func (k recordKind) newSortedPage(req *request, o listOrder, after string) (*sor
 		return nil, err
 	}
 	p := &sortedPage{kind: k, order: o, column: slices.Index(listing.Columns(k.Kind), o.column), alphabet: alphabet}
+	if o.column == "sponsor" {
+		if p.registrarKeys, err = req.registrarNames(); err != nil {
+			return nil, err
+		}
+		for id, name := range p.registrarKeys {
+			p.registrarKeys[id] = alphabet.Key(name) + "\x00"
+		}
+	}
 	if after != "" {
 		p.afterKey = p.keyOf(after)
 	}
@@ -89,11 +99,12 @@ func (k recordKind) newSortedPage(req *request, o listOrder, after string) (*sor
 }
 
 func (p *sortedPage) keyOf(cursor string) string {
+	id, _, _ := strings.Cut(cursor, " ")
 	if !p.kind.isNamed() {
-		return cursor
+		return p.registrarKeys[id] + cursor
 	}
 	name := strings.LastIndexByte(cursor, ' ') + 1
-	return cursor[:name] + p.alphabet.Key(cursor[name:])
+	return p.registrarKeys[id] + cursor[:name] + p.alphabet.Key(cursor[name:])
 }
 
 func (p *sortedPage) add(r *listing.Row) {

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -25,12 +26,15 @@ func TestSearchOpensWhatItHits(t *testing.T) {
 	roid := regexp.MustCompile(`ROID (\S+)`).FindStringSubmatch(c.get("/domains/meadow.example").Text)[1]
 	for typed, want := range map[string]string{
 		"Meadow.Example.": "/domains/meadow.example", "https://www.meadow.example/shop": "/domains/meadow.example", strings.ToLower(roid): "/domains/meadow.example",
-		"HOLDER-A": "/contacts/holder-a", "10.9.8.7": "/hosts/ns1.secret-b.test", "meadow.example*": "/search", "*": "/search", hostile: "/search",
+		"www.meadow.example/contact": "/domains/meadow.example", "meadow.example/": "/domains/meadow.example", "ns1.secret-b.test": "/hosts/ns1.secret-b.test",
+		"HOLDER-A": "/search", "10.9.8.7": "/search", "meadow.example*": "/search", "*": "/search", hostile: "/search",
 	} {
 		if got := c.get("/search?q=" + url.QueryEscape(typed)).is(200).lacks(hostile).URL.Path; got != want {
 			t.Errorf("%q leads to %s, want %s", typed, got, want)
 		}
 	}
+	c.get("/search?q=HOLDER-A").follow("holder-a").has("meadow.example")
+	c.get("/search?q=10.9.8.7").has("ns1.secret-b.test")
 	c.get("/search?q=%00").is(422)
 	c.get("/search?q=mead").has("meadow.example")
 	c.get("/search?q=jane").has("holder-a: Jane Doe")
@@ -59,11 +63,16 @@ func TestRecordsOfOthersAreNotThere(t *testing.T) {
 	s.as(t, "billing-a").get("/domains").is(403)
 }
 
-func TestExportsAreThoseOfTheCommandLine(t *testing.T) {
+func TestExportsBeginWithTheColumnsOfTheCommandLine(t *testing.T) {
 	s := sample(t)
-	for _, kind := range []string{"domain", "host", "contact", "org"} {
-		if got, want := s.as(t, "auditor").get("/"+kind+"s.csv").Body, s.run(t, kind, "list", "--csv"); strings.TrimSpace(got) != strings.TrimSpace(want) {
-			t.Errorf("%s:\n%s\nwant\n%s", kind, got, want)
+	for kind, gained := range map[string]string{
+		"domain": "written_name,state,local_expiry,sponsor_name", "host": "sponsor_name", "contact": "domains,country,verification,sponsor_name", "org": "sponsor_name",
+	} {
+		got := strings.Split(strings.TrimSpace(s.as(t, "auditor").get("/"+kind+"s.csv").Body), "\n")
+		want := strings.Split(strings.TrimSpace(s.run(t, kind, "list", "--csv")), "\n")
+		begins := func(got, want string) bool { return strings.HasPrefix(got, want+",") }
+		if got[0] != want[0]+","+gained || !slices.EqualFunc(got, want, begins) {
+			t.Errorf("%s:\n%q\nwant the columns %s after\n%q", kind, got, gained, want)
 		}
 	}
 }

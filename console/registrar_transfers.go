@@ -97,9 +97,9 @@ func registrarTransfers(req *request, r *registry.Registrar) (*list, error) {
 	if !isOfContacts {
 		l.Bulk = req.orderLinks(r, link{Text: "Approve", URL: "/do/domain/approve"}, link{Text: "Reject", URL: "/do/domain/reject"})
 		l.Each = func(after string, yield func(row) bool) error {
-			return req.eachDue(after, policy.AddDays(req.now, days+1), func(_ *store.ReadTx, d *registry.Domain, at *dueCursor) bool {
+			return req.eachDue(after, policy.AddDays(req.now, days+1), func(tx *store.ReadTx, d *registry.Domain, at *dueCursor) bool {
 				return !isParty(d.Transfer) || !req.matchesPrefix(string(d.Name)) ||
-					yield(row{Cursor: at.format(d.Name), Key: string(d.Name), Cells: req.transferCells("domain", string(d.Name), d.Transfer)})
+					yield(row{Cursor: at.format(d.Name), Key: string(d.Name), Cells: req.transferCells(tx, "domain", string(d.Name), d.Transfer)})
 			})
 		}
 	}
@@ -112,7 +112,7 @@ func registrarTransfers(req *request, r *registry.Registrar) (*list, error) {
 		}
 		tx.EachDueContact(func(id registry.ContactID) bool {
 			if c, found := tx.Contact(id); found && isParty(c.Transfer) {
-				l.Rows = append(l.Rows, row{Cells: req.transferCells("contact", string(c.ID), c.Transfer)})
+				l.Rows = append(l.Rows, row{Cells: req.transferCells(tx, "contact", string(c.ID), c.Transfer)})
 			}
 			if read++; read == maxDueScan {
 				l.Head.Subtitle += " Only the most urgent ones are shown."
@@ -123,7 +123,7 @@ func registrarTransfers(req *request, r *registry.Registrar) (*list, error) {
 	})
 }
 
-func (req *request) transferCells(kind, name string, t *registry.Transfer) []cell {
+func (req *request) transferCells(tx *store.ReadTx, kind, name string, t *registry.Transfer) []cell {
 	answer := func(text string) cell {
 		return cell{Text: text, URL: withQuery(pathTo("do", kind, strings.ToLower(text)), "name", name, "preview", "1")}
 	}
@@ -138,8 +138,9 @@ func (req *request) transferCells(kind, name string, t *registry.Transfer) []cel
 	case orderer == t.Requester:
 		object.URL, stop = "", answer("Cancel")
 	}
+	party := func(id registry.RegistrarID) cell { return cell{Text: sponsorName(tx, id), Value: string(id)} }
 	return []cell{
-		object, {Text: string(t.Losing)}, {Text: string(t.Requester)}, req.zone.minuteCell(t.RequestedAt),
+		object, party(t.Losing), party(t.Requester), req.zone.minuteCell(t.RequestedAt),
 		{Text: req.zone.minute(t.ActAt), Value: formatISO(t.ActAt), Class: "st wait"}, agree, stop,
 	}
 }

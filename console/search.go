@@ -1,16 +1,13 @@
 package console
 
 import (
-	"cmp"
 	"math"
 	"net/netip"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
 
 	"cadastre/query/history"
-	"cadastre/query/invoice"
 	"cadastre/query/search"
 	"cadastre/query/visible"
 	"cadastre/registry"
@@ -26,7 +23,8 @@ const (
 	maxLookedUp = 100
 )
 
-const searchHint = "Type a part of a domain name, a person's name, a company, an identity or telephone number, an e-mail or IP address, a payment reference or invoice number, or the beginning of a host, id or case number. End with * to get a list."
+const searchHint = "Type or paste a domain name or a part of one, a web address, a person's name, a company, a street or postal code, " +
+	"an identity or telephone number, an e-mail or IP address, a customer's number, or any reference. End with * to get a list."
 
 // finder collects the results of one search for text.
 type finder struct {
@@ -34,20 +32,22 @@ type finder struct {
 	tx   *store.ReadTx
 	text string
 	hits []row
+	// whole has the addresses of the records of which the text is the whole name or reference.
+	whole []string
+	// offers are the rows of free names, which come after all hits.
+	offers []row
 	// further holds links to lists with more results.
 	further []link
 	// note says what was not searched.
 	note string
 }
 
-// searchAll handles the console's search box, which finds objects of all kinds. If the text names
-// exactly one object, it redirects to that object's page, unless the text ends in a star to ask for
-// a list.
+// searchAll handles the console's search box, which finds objects of all kinds. If the text is the
+// whole domain name or reference of exactly one record, it redirects to that record's page, unless
+// the text ends in a star to ask for a list.
 func searchAll(req *request) (*list, error) {
 	text, wantsList := strings.CutSuffix(req.value("q"), "*")
-	if pasted, err := url.Parse(text); err == nil && pasted.Hostname() != "" {
-		text = pasted.Hostname()
-	}
+	text = search.Pasted(text)
 	f := &finder{request: req, text: text}
 	target := ""
 	err := req.view(func(tx *store.ReadTx) error {
@@ -60,15 +60,15 @@ func searchAll(req *request) (*list, error) {
 		}
 		mayOpen := !wantsList && req.r.URL.Path == "/search"
 		f.findExactly()
-		if len(f.hits) == 1 && mayOpen {
-			target = f.hits[0].Cells[0].URL
+		if len(f.whole) == 1 && mayOpen {
+			target = f.whole[0]
 			return nil
 		}
 		err := f.findParts()
 		if err == nil {
 			err = f.findBeginnings()
 		}
-		if len(f.hits) == 0 && mayOpen {
+		if f.hits = append(f.hits, f.offers...); len(f.hits) == 0 && mayOpen {
 			target = f.nearest()
 		}
 		return err
@@ -108,56 +108,30 @@ func (f *finder) addOther(kind registry.ObjectKind, key, registrar, state string
 }
 
 func (f *finder) findExactly() {
-	for _, k := range recordKinds {
-		if key, isValid := k.keyOf(f.text); isValid {
-			f.addRecord(f.findRecord(f.tx, k.Kind, key, time.Time{}))
+	findRecords := func(areNamed bool) {
+		for _, k := range recordKinds {
+			if key, isValid := k.keyOf(f.text); isValid && k.isNamed() == areNamed {
+				f.addRecord(f.findRecord(f.tx, k.Kind, key, time.Time{}))
+			}
 		}
 	}
+	findRecords(true)
 	f.findByROID(registry.ROID(f.text))
 	f.findByROID(registry.ROID(strings.ToUpper(f.text)))
-	if c, found := f.visibleIn(f.tx).Case(f.text); found {
-		f.addOther(registry.KindCase, c.ID, "", caseMeasures(f.zone, c))
+	f.findInBooks()
+	f.findReferences()
+	if isMoreThanAWord(f.text) {
+		for _, hit := range f.hits {
+			f.whole = append(f.whole, hit.Cells[0].URL)
+		}
 	}
+	findRecords(false)
 	if r, found := f.tx.Registrar(registry.RegistrarID(f.text)); found && f.seesRegistrar(r.ID) {
 		f.addOther(registry.KindRegistrar, string(r.ID), r.Name, keyText(r.State.String()))
 	}
-	f.findInBooks()
 	if addr, err := netip.ParseAddr(f.text); err == nil {
 		f.tx.EachHostOfAddress(addr, "", f.adder(registry.KindHost))
 		f.tx.EachDomainOfAddress(addr, "", f.adder(registry.KindDomain))
-	}
-}
-
-// findInBooks finds the registrar, payment request or invoice whose payment reference or invoice
-// number is the text.
-func (f *finder) findInBooks() {
-	add := func(kind, text, address string) {
-		if f.may(address) {
-			f.hits = append(f.hits, row{Cells: []cell{{Text: text, URL: address, Class: "m"}, {}, {}, {Text: kind, Class: "soft"}}})
-		}
-	}
-	reference := invoice.TypedPayer(f.text)
-	kind := "payment request"
-	text := ""
-	for _, r := range f.tx.Registrars() {
-		if registry.PaymentReference(r.ID) == reference && f.seesRegistrar(r.ID) {
-			add("payment reference", reference, pathTo("registrars", string(r.ID), "invoices"))
-		}
-	}
-	i, isInvoice := f.tx.InvoiceAt(registry.InvoiceSequence(f.text))
-	switch {
-	case !isInvoice || !strings.EqualFold(i.Number, f.text):
-	case i.Direct != nil:
-		reference = i.Direct.Request
-		kind = "invoice"
-		text = i.Number
-	case f.seesRegistrar(i.Registrar):
-		add("invoice", i.Number, pathTo("registrars", string(i.Registrar), "invoices"))
-	}
-	if r, err := f.visibleIn(f.tx).PaymentRequest(reference); err == nil && r.Customer != 0 {
-		add(kind, cmp.Or(text, reference), customerAddress(r.Customer))
-	} else if err == nil {
-		add(kind, cmp.Or(text, reference), withQuery(paymentRequestsPath, "reference", reference))
 	}
 }
 
@@ -202,8 +176,9 @@ func (f *finder) findBeginnings() error {
 	if !f.seesEverything() {
 		return nil
 	}
+	matches := search.Matcher(f.text)
 	for _, r := range f.tx.Registrars() {
-		if beginsAny(f.text, r.Name, string(r.ID)) {
+		if matches(r.Name) || beginsAny(f.text, string(r.ID)) {
 			f.addOther(registry.KindRegistrar, string(r.ID), r.Name, keyText(r.State.String()))
 		}
 	}
@@ -235,7 +210,7 @@ func (f *finder) findParts() error {
 			state.Text = "Available: " + formatMoney(price, offer.Currency) + " with tax for " + counted(offer.Years, "year", "years")
 		}
 		name.URL = ""
-		f.hits = append(f.hits, row{Cells: []cell{name, {}, state, {Text: "free name", Class: "soft"}}})
+		f.offers = append(f.offers, row{Cells: []cell{name, {}, state, {Text: "free name", Class: "soft"}}})
 	}
 	for _, hit := range found.Domains {
 		// reading the domain is far cheaper than reading its history

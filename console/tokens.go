@@ -95,9 +95,9 @@ func listTokens(req *request) (*list, error) {
 				hash := hex.EncodeToString(t.SHA256)
 				cells := []cell{
 					{Text: policy.TokenID(t.SHA256), Class: "m"}, {Text: string(t.Name + t.TLD), Class: "m"},
-					{Text: cmp.Or(string(t.Registrar), "Any"), Blank: t.Registrar == ""},
+					{Text: cmp.Or(sponsorName(tx, t.Registrar), "Any"), Value: string(t.Registrar), Blank: t.Registrar == ""},
 				}
-				if slices.ContainsFunc(cells, func(c cell) bool { return beginsAny(search, c.Text) }) {
+				if slices.ContainsFunc(cells, func(c cell) bool { return beginsAny(search, c.Text, c.Value) }) {
 					cells = append(cells, cell{Text: tokenGives(t, tx.CurrencyOf(t.Name+t.TLD))}, tokenState(req.zone, tx, t, req.now), cell{Text: fmt.Sprint(t.Uses)})
 					return yield(row{Cursor: hash, Key: hash, Cells: append(cells, req.zone.minuteCell(tx.WithPresentEnd(t).ValidUntil), cell{Text: t.CreatedBy})})
 				}
@@ -120,9 +120,13 @@ func makeToken(req *request) (*change, error) {
 		Title: "Create an allocation token", Crumbs: []link{{Text: "Allocation tokens", URL: "/tokens"}},
 		Subtitle: "The token is shown once. Give it to whoever is to have the name.",
 	}
+	registrar, err := req.withRegistrarChoice([]field{{Name: "registrar", Label: "Only for the registrar"}}, "registrar", "Any")
+	if err != nil {
+		return nil, err
+	}
 	return &change{Head: h, Back: "/tokens", Fields: []field{
 		{Name: "name", Label: "For", Hint: "One name, or a TLD for any name under it", Required: true, Mono: true},
-		{Name: "registrar", Label: "Only for the registrar", Hint: "Its id; empty for any"},
+		registrar[0],
 		{Name: "price", Label: "Price of a year", Hint: "Empty for the usual one"},
 		{Name: "discount", Label: "Or per cent off"},
 		{Name: "from", Label: "Valid from", Hint: "Such as 2027-03-16; if left empty, at once"},
@@ -143,7 +147,7 @@ func makeToken(req *request) (*change, error) {
 		if t.PriceMinor, err = document.ParseAmount(cmp.Or(req.value("price"), "0"), currency); err != nil {
 			return nil, invalid("price", err.Error())
 		}
-		return req.planToken(t, currency), nil
+		return req.planToken(t, currency, registrar[0]), nil
 	}}, nil
 }
 
@@ -175,7 +179,7 @@ func (req *request) parseToken() (t *registry.AllocationToken, err error) {
 	})
 }
 
-func (req *request) planToken(t *registry.AllocationToken, currency string) *plan {
+func (req *request) planToken(t *registry.AllocationToken, currency string, registrar field) *plan {
 	create := &fsmpb.AllocationTokenCreate{
 		Name: string(t.Name), Tld: string(t.TLD), Registrar: string(t.Registrar),
 		Unlimited: t.Unlimited, DiscountPercent: t.DiscountPercent, UnlocksReserved: t.UnlocksReserved,
@@ -212,7 +216,7 @@ func (req *request) planToken(t *registry.AllocationToken, currency string) *pla
 		line = append(line, "--unlocks-reserved")
 	}
 	return &plan{Button: "Create the allocation token", Lines: []string{req.reasoned(line...)}, Rows: []difference{
-		{Subject: "For", After: what}, {Subject: "Registrar", After: cmp.Or(string(t.Registrar), "Any")}, {Subject: "Gives", After: tokenGives(t, currency)},
+		{Subject: "For", After: what}, {Subject: "Registrar", After: registrar.labelOf(string(t.Registrar))}, {Subject: "Gives", After: tokenGives(t, currency)},
 		{Subject: "Valid", After: "From " + cmp.Or(req.zone.minute(t.ValidFrom), "now") + " until " + cmp.Or(req.zone.minute(t.ValidUntil), lasts)},
 	}, Do: func() (*outcome, error) {
 		secret := rand.Text()

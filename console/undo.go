@@ -22,7 +22,7 @@ func undoForm(req *request) (*change, error) {
 		},
 		Back: plansPath,
 		Fields: []field{
-			{Name: "actor", Label: "Whose changes", Hint: "The id of a registrar or of an API token, or the name of a person.", Required: true},
+			{Name: "actor", Label: "Whose changes", Hint: "The name of a registrar or a person, or the id of an API token.", Required: true},
 			{Name: "since", Label: "From", Hint: "A time in " + req.zone.name() + " such as 2027-03-16 09:00, a date, or a span such as 3h or 2d. A theft often begins before its surge."},
 			{Name: "until", Label: "Until", Hint: "Empty: until now. Once the registrar works again, give the time at which it was disabled."},
 			// keeps a span such as "3h" from shifting between the preview and the confirmation
@@ -39,7 +39,11 @@ func (req *request) planUndo() (*plan, error) {
 	}
 	since, _ := req.typedZone.inUTC(req.value("since"))
 	_, until := req.typedZone.inUTC(req.value("until"))
-	action, err := plans.ParseUndo(req.value("actor"), since, until, now)
+	actor, err := req.actorIn("actor")
+	if err != nil {
+		return nil, err
+	}
+	action, err := plans.ParseUndo(actor, since, until, now)
 	if err != nil {
 		return nil, err
 	}
@@ -47,7 +51,7 @@ func (req *request) planUndo() (*plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	arguments := append([]string{"undo"}, req.filledFlags("actor")...)
+	arguments := []string{"undo", "--actor", actor}
 	if since != "" {
 		arguments = append(arguments, "--since", since)
 	}

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"cadastre/internal/rowfile"
 )
@@ -20,11 +21,18 @@ type Sample struct {
 	Headings, Cells []string
 }
 
+// IsXML reports whether a file is to be read as camt.053.
+func IsXML(content []byte) bool {
+	// Before the first character may stand a byte-order mark, space, and the zeros of UTF-16.
+	start := slices.IndexFunc(content, func(c byte) bool { return c > ' ' && c < utf8.RuneSelf })
+	return start >= 0 && content[start] == '<'
+}
+
 // SampleOf reads the beginning of a file in the encoding of the options. It returns nil if the file
 // is no table, and an error if it is no text in that encoding.
 func SampleOf(content []byte, o Options) (*Sample, error) {
 	text, err := decode(content, o)
-	if err != nil || strings.HasPrefix(strings.TrimSpace(text), "<") {
+	if err != nil || IsXML(content) {
 		return nil, err
 	}
 	for _, open := range []func(string) (*rowfile.Table, error){openUnderHeadings, openWithoutHeadings} {

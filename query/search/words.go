@@ -44,7 +44,9 @@ func newWords(text string) *words {
 // texts, whatever the case and accents. The function is not safe for concurrent use.
 func Matcher(search string) func(texts ...string) bool {
 	w := newWords(search)
-	return func(texts ...string) bool { return w.areIn([][]byte{[]byte(strings.Join(texts, " "))}) }
+	return func(texts ...string) bool {
+		return len(w.words) > 0 && w.areIn([][]byte{[]byte(strings.Join(texts, " "))})
+	}
 }
 
 func (w *words) areIn(texts [][]byte) bool {

@@ -128,6 +128,14 @@ func (v *View) BillDocument(reference string) (*invoice.InvoiceDocument, error) 
 	return b.Document(v.tx, p), nil
 }
 
+// CustomerOfRequest returns the number of the customer whose account pays a request, 0 if there is none.
+func (v *View) CustomerOfRequest(reference string) uint64 {
+	if p, found := v.tx.PaymentRequest(reference); found && v.seesAllTLDs() {
+		return p.CustomerNumber
+	}
+	return 0
+}
+
 // IsRefundOwed reports whether the customer of a payment request is still to be paid money back.
 func (v *View) IsRefundOwed(reference string) bool {
 	p, found := v.tx.PaymentRequest(reference)

@@ -109,27 +109,38 @@ func (v *View) MoneyOfErased(p *privacy.PlannedErasure) string {
 }
 
 // MoneyOfCustomer puts a customer's accounts into words, such as "4.90 EUR of credit". It returns "" if they are empty.
-func (v *View) MoneyOfCustomer(number uint64) string {
+// Given several customers, it adds up their accounts as a join does.
+func (v *View) MoneyOfCustomer(numbers ...uint64) string {
 	if !v.seesAllTLDs() {
 		return ""
 	}
-	var parts []string
-	for _, p := range v.tx.PaymentRequests(store.RequestsWithMoneyOf(number), maxRequestsRead) {
-		has := v.tx.MoneyOf(p)
+	var currencies, parts, debts []string
+	sums := map[string]store.CustomerMoney{}
+	for _, number := range numbers {
+		for _, p := range v.tx.PaymentRequests(store.RequestsWithMoneyOf(number), maxRequestsRead) {
+			if !slices.Contains(currencies, p.Currency) {
+				currencies = append(currencies, p.Currency)
+			}
+			has, sum := v.tx.MoneyOf(p), sums[p.Currency]
+			sums[p.Currency] = store.CustomerMoney{Credit: sum.Credit.Plus(has.Credit), Refund: sum.Refund.Plus(has.Refund)}
+		}
+		for _, p := range v.tx.PaymentRequests(store.OwnDebtsOf(number), maxRequestsRead) {
+			debts = append(debts, "a debt of "+registry.FormatMoney(p.DebtMinor, p.Currency))
+		}
+	}
+	for _, currency := range currencies {
+		has := sums[currency]
 		if has.Credit.IsPositive() {
-			parts = append(parts, has.Credit.Format(p.Currency)+" "+p.Currency+" of credit")
+			parts = append(parts, has.Credit.FormatWithCurrency(currency)+" of credit")
 		}
 		if has.Credit.IsNegative() {
-			parts = append(parts, "a debt of "+has.Credit.Neg().Format(p.Currency)+" "+p.Currency)
+			parts = append(parts, "a debt of "+has.Credit.Neg().FormatWithCurrency(currency))
 		}
 		if has.Refund.IsPositive() {
-			parts = append(parts, has.Refund.Format(p.Currency)+" "+p.Currency+" to be paid back")
+			parts = append(parts, has.Refund.FormatWithCurrency(currency)+" to be paid back")
 		}
 	}
-	for _, p := range v.tx.PaymentRequests(store.OwnDebtsOf(number), maxRequestsRead) {
-		parts = append(parts, "a debt of "+registry.FormatMoney(p.DebtMinor, p.Currency))
-	}
-	return strings.Join(parts, " and ")
+	return strings.Join(append(parts, debts...), " and ")
 }
 
 // WhoIs returns the names and towns of a customer, "" if the viewer may not see them or none is stored.

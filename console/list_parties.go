@@ -1,0 +1,172 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/query/listing"
+	"cadastre/query/visible"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// This file puts names in the place of the ids of registrars and direct customers.
+
+// hasRegistrars reports whether the column shows registrars. Its cells need only their ids.
+func (c column) hasRegistrars() bool {
+	return c.Label != "" && (c.Name == "registrar" || c.Name == "sponsor")
+}
+
+// registrarNames maps the id of each registrar to its name.
+func (req *request) registrarNames() (map[string]string, error) {
+	names := map[string]string{}
+	return names, req.view(func(tx *store.ReadTx) error {
+		for _, r := range tx.Registrars() {
+			names[string(r.ID)] = cmp.Or(r.Name, string(r.ID))
+		}
+		return nil
+	})
+}
+
+// nameRegistrars lets the list show, filter and sort its registrars by name. A download keeps their
+// ids, and gains a last column with the names.
+func (req *request) nameRegistrars(l *list, isDownload bool) error {
+	at := slices.IndexFunc(l.Columns, column.hasRegistrars)
+	if at < 0 {
+		return nil
+	}
+	names, err := req.registrarNames()
+	if err != nil {
+		return err
+	}
+	if isDownload {
+		l.Columns = append(l.Columns, column{Name: l.Columns[at].Name + "_name"})
+	}
+	named := func(r row) row {
+		c := &r.Cells[at]
+		id := c.exported()
+		if name, found := names[id]; found && c.Text == id {
+			c.Text, c.Value, c.Class = name, id, ""
+		}
+		if isDownload {
+			r.Cells = append(r.Cells, cell{Text: cmp.Or(names[id], id)})
+		}
+		return r
+	}
+	for i := range l.Rows {
+		l.Rows[i] = named(l.Rows[i])
+	}
+	if each := l.Each; each != nil {
+		l.Each = func(after string, yield func(row) bool) error {
+			return each(after, func(r row) bool { return yield(named(r)) })
+		}
+	}
+	return nil
+}
+
+// nameCustomers records that the viewer sees the customers in the rows, and then shows their names.
+// The exported values stay as they are.
+func (req *request) nameCustomers(l *list, rows []row) error {
+	var cells []*cell
+	var all []visible.Who
+	for _, r := range rows {
+		for i := range r.Cells {
+			if c := &r.Cells[i]; c.Customer != (visible.Who{}) {
+				cells, all = append(cells, c), append(all, c.Customer)
+			}
+		}
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	return req.readVisible(func(v *visible.View) error {
+		names, err := v.Names(all, "list of "+strings.ToLower(l.Head.Title))
+		for i, name := range names {
+			c := cells[i]
+			c.Text, c.Value, c.Blank = cmp.Or(name, c.Text), c.exported(), c.exported() == ""
+		}
+		return err
+	})
+}
+
+// sponsorOptions returns the registrars in the order of their names, after an option for none.
+func (req *request) sponsorOptions(tx *store.ReadTx, none string) []option {
+	var options []option
+	bearers := map[string]int{}
+	for _, r := range tx.Registrars() {
+		options = append(options, option{string(r.ID), cmp.Or(r.Name, string(r.ID))})
+		bearers[r.Name]++
+	}
+	for i, o := range options {
+		if bearers[o.Label] > 1 {
+			options[i].Label += " (" + o.Value + ")"
+		}
+	}
+	listing.SortAsWritten(req.alphabetIn(tx), options, func(o option) string { return o.Label })
+	return slices.Insert(options, 0, option{Label: none})
+}
+
+// withRegistrarChoice turns the field with a name, if there is one, into a choice among the registrars.
+func (req *request) withRegistrarChoice(fields []field, name, none string) ([]field, error) {
+	return fields, req.view(func(tx *store.ReadTx) error {
+		if at := slices.IndexFunc(fields, func(f field) bool { return f.Name == name }); at >= 0 {
+			fields[at].Kind, fields[at].Options = fieldSelect, req.sponsorOptions(tx, none)
+		}
+		return nil
+	})
+}
+
+// actorIn returns the value of a field that asks for a person or a registrar. If that is the name
+// of a registrar, it returns the registrar's id.
+func (req *request) actorIn(name string) (actor string, err error) {
+	actor = req.value(name)
+	err = req.view(func(tx *store.ReadTx) error {
+		_, isID := tx.Registrar(registry.RegistrarID(actor))
+		isPerson := func(p *registry.Person) bool {
+			return req.seesRegistrar(p.Registrar) && strings.EqualFold(p.Name, actor)
+		}
+		if actor == "" || isID || slices.ContainsFunc(tx.People(), isPerson) {
+			return nil
+		}
+		var ids []string
+		for _, r := range tx.Registrars() {
+			if req.seesRegistrar(r.ID) && plainWords(r.Name) == plainWords(actor) {
+				ids = append(ids, string(r.ID))
+			}
+		}
+		if len(ids) > 1 {
+			return invalid(name, "Several registrars have this name. Give one of their ids: "+strings.Join(ids, ", "))
+		}
+		if len(ids) == 1 {
+			actor = ids[0]
+		}
+		return nil
+	})
+	return actor, err
+}
+
+// plainWords returns a text as filters compare it: in lower case and without accents.
+func plainWords(text string) string { return listing.WithoutAccents(strings.ToLower(text)) }
+
+// nameRegistrarsIn lets the rows of a plan name the registrars between which it moves a domain.
+func (req *request) nameRegistrarsIn(rows []*clusterpb.PlanRow) error {
+	names, err := req.registrarNames()
+	for _, r := range rows {
+		for _, c := range r.GetChanges() {
+			if c.GetPart() == "registrar" {
+				c.From, c.To = cmp.Or(names[c.GetFrom()], c.GetFrom()), cmp.Or(names[c.GetTo()], c.GetTo())
+			}
+		}
+	}
+	return err
+}
+
+// labelOf returns how a choice shows a value.
+func (f field) labelOf(value string) string {
+	if at := slices.IndexFunc(f.Options, func(o option) bool { return o.Value == value }); at >= 0 {
+		return cmp.Or(f.Options[at].Label, value)
+	}
+	return value
+}
