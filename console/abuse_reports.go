@@ -95,7 +95,7 @@ func listAbuseReports(req *request) (*list, error) {
 }
 
 func listAbuseFigures(req *request) (*list, error) {
-	month, err := req.chosenMonth()
+	month, err := req.chosenMonth(report.MonthOf(req.now))
 	if err != nil {
 		return nil, err
 	}
@@ -190,14 +190,13 @@ func addAbuseReport(req *request) (*change, error) {
 	return &change{
 		Head: head{Title: "Record an abuse report", Crumbs: abuseCrumbs()}, Back: abusePath,
 		Fields: []field{
-			{Name: "name", Label: "Domain name", Required: true, Mono: true}, {Name: "category", Label: "Kind", Kind: fieldSelect, Options: categories},
+			{Name: "name", Label: "Domain name", Kind: fieldDomain, Required: true, Mono: true}, {Name: "category", Label: "Kind", Kind: fieldSelect, Options: categories},
 			{Name: "details", Label: "What was seen, where and when", Kind: fieldLines, Required: true},
 			{Name: "reporter", Label: "Who reports", Hint: "With a way to reach them."},
 		},
 		Plan: func() (*plan, error) {
-			name, err := registry.ParseTypedName(req.value("name"))
 			add := &fsmpb.AbuseReportAdd{
-				Name: string(name), Category: req.value("category"), Details: registry.PlainLines(req.value("details")), Reporter: req.value("reporter"),
+				Name: req.value("name"), Category: req.value("category"), Details: registry.PlainLines(req.value("details")), Reporter: req.value("reporter"),
 			}
 			return &plan{
 				Button: "Record the report", Done: "The report is recorded.", NoReason: true,
@@ -206,7 +205,7 @@ func addAbuseReport(req *request) (*change, error) {
 					commandLine("abuse", "add", "--category", add.GetCategory(), "--details", add.GetDetails(), "--reporter", add.GetReporter(), "--", add.GetName()),
 				},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_AbuseReportAdd{AbuseReportAdd: add}}},
-			}, err
+			}, nil
 		},
 	}, nil
 }

@@ -1,10 +1,9 @@
 package console
 
 import (
-	"cmp"
 	"fmt"
+	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"cadastre/fsm"
@@ -109,7 +108,9 @@ func accountOpen(req *request, r *registry.Registrar) (*change, error) {
 func accountBook(req *request, r *registry.Registrar) (*change, error) {
 	h := accountHead(r, "Book a fee or a credit", "It is a line of the month's invoice, unless it corrects an invoice.")
 	reader := "The registrar"
-	if req.value("invoice") != "" {
+	invoiced := &fsmpb.BillingBook{Registrar: string(r.ID), Currency: r.Currency, Invoice: req.value("invoice")}
+	if invoiced.GetInvoice() != "" {
+		_ = req.completeCreditNote(invoiced) // the plan refuses an invoice that is not found
 		h = accountHead(r, "Issue a credit note", "It corrects the invoice, and gives back the tax on its amount too.")
 		reader = "The buyer"
 	}
@@ -118,14 +119,14 @@ func accountBook(req *request, r *registry.Registrar) (*change, error) {
 		Fields: currencyFields(r,
 			field{Name: "kind", Label: "What", Kind: fieldSelect, Options: []option{{billing.BookFee, "Fee"}, {billing.BookCredit, "Credit"}}},
 			field{
-				Name: "amount", Label: "Amount without tax",
+				Name: "amount", Label: "Amount without tax", Kind: fieldAmount, Currency: invoiced.GetCurrency(),
 				Hint: "In " + r.Currency + ", or in the currency of the invoice. Empty credits all that is left of the invoice.",
 			},
 			field{Name: "text", Label: "What it is for", Hint: reader + " sees this. Put no personal data here.", Required: true},
 			field{Name: "invoice", Label: "Invoice to correct", Hint: "With a number, a credit note is issued at once.", Mono: true},
 			field{Name: "reference", Label: "Reference", Hint: "Optional. A reference is booked only once, ever."},
 		),
-		Plan: func() (_ *plan, err error) {
+		Plan: func() (*plan, error) {
 			book := &fsmpb.BillingBook{
 				Registrar: string(r.ID), Kind: req.value("kind"), Currency: r.Currency,
 				Text: req.value("text"), Invoice: req.value("invoice"), Reference: req.value("reference"),
@@ -141,8 +142,8 @@ func accountBook(req *request, r *registry.Registrar) (*change, error) {
 				}
 			}
 			if req.value("amount") != "" || book.GetInvoice() == "" {
-				if book.AmountMinor, err = req.parseAmount(book.GetCurrency()); err != nil || book.GetAmountMinor() <= 0 {
-					return nil, cmp.Or(err, invalid("amount", "The amount is above zero"))
+				if book.AmountMinor = req.amount("amount", book.GetCurrency()).Minor(); book.GetAmountMinor() <= 0 {
+					return nil, invalid("amount", "Give an amount above zero")
 				}
 			}
 			p, err := bookingPlan(book, keyText(book.GetKind()),
@@ -202,13 +203,13 @@ func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 		Head: accountHead(r, "Reverse an entry", "The opposite of a payment, fee or credit is booked. The entry and its reference stay in the ledger."),
 		Back: accountPath(r),
 		Fields: []field{
-			{Name: "row", Label: "Number of the entry", Required: true},
-			{Name: "booked-on", Label: "Booking day", Hint: "Only if the bank returned a payment: its day, such as 2027-03-31."},
+			{Name: "row", Label: "Number of the entry", Kind: fieldNumber, Most: math.MaxInt64, Required: true},
+			{Name: "booked-on", Label: "Booking day", Kind: fieldDay, Hint: "Only if the bank returned a payment: its day."},
 			differsFromField(),
 			{Name: "text", Label: "Why", Hint: "The registrar sees this. Put no personal data here.", Required: true},
 		},
 		Plan: func() (p *plan, err error) {
-			number, _ := strconv.ParseUint(req.value("row"), 10, 63) // a parse error gives a number that no row has
+			number := req.number("row")
 			err = req.view(func(tx *store.ReadTx) error {
 				row, found := tx.LedgerRow(number)
 				if account := store.RegistrarAccount(r.ID); !found || (row.From != account && row.To != account) || !row.IsReversible() {
@@ -222,10 +223,7 @@ func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 				if book.GetBookedOn() != "" {
 					line = append(line, "--booked-on", book.GetBookedOn())
 				}
-				differsFrom, more, err := req.differsFrom()
-				if err != nil {
-					return err
-				}
+				differsFrom, more := req.differsFrom()
 				book.DiffersFromRow = differsFrom
 				line = append(line, more...)
 				p, err = bookingPlan(book, reversalText(req.zone, tx, row), line)

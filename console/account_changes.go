@@ -1,35 +1,27 @@
 package console
 
 import (
-	"cmp"
-	"strings"
-
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/money"
-	"cadastre/registry/policy/document"
 	"cadastre/store"
 )
 
-func (req *request) parseAmount(currency string) (int64, error) {
-	minor, err := document.ParseAmount(strings.Replace(req.value("amount"), "−", "-", 1), currency)
-	if err != nil {
-		return 0, invalid("amount", err.Error())
-	}
-	return minor, nil
+func amountField(label, currency string) field {
+	return field{Name: "amount", Label: label, Kind: fieldAmount, Currency: currency, Required: true}
 }
 
 func accountDeposit(req *request, r *registry.Registrar) (*change, error) {
 	return &change{
 		Head: accountHead(r, "Pay in", "Book a payment that has arrived. Entries are never changed: a wrong one is reversed. A negative amount is a payout."),
-		Fields: currencyFields(r, field{Name: "amount", Label: "Amount in " + r.Currency, Required: true},
+		Fields: currencyFields(r, amountField("Amount in "+r.Currency, r.Currency),
 			field{Name: "reference", Label: "Reference", Hint: "Such as the bank's. A reference is booked only once, ever."},
-			field{Name: "booked-on", Label: "Booking day", Hint: "The day on which the bank booked it, such as 2027-03-31. Empty is today."}, differsFromField()),
+			field{Name: "booked-on", Label: "Booking day", Kind: fieldDay, Hint: "The day on which the bank booked it. Empty is today."}, differsFromField()),
 		Back: accountPath(r), Subject: r.ROID,
 		Plan: func() (*plan, error) {
-			minor, err := req.parseAmount(r.Currency)
-			if err != nil || minor == 0 {
-				return nil, cmp.Or(err, invalid("amount", "There is nothing to book"))
+			minor := req.amount("amount", r.Currency).Minor()
+			if minor == 0 {
+				return nil, invalid("amount", "There is nothing to book")
 			}
 			amount := signedAmount(money.Of(minor), r.Currency) + " " + r.Currency
 			update := &fsmpb.RegistrarUpdate{DepositMinor: &minor, DepositReference: req.value("reference"), AccountCurrency: otherCurrency(r)}
@@ -41,10 +33,7 @@ func accountDeposit(req *request, r *registry.Registrar) (*change, error) {
 				update.DepositBookedOn = day
 				flags = append(flags, "--booked-on", day)
 			}
-			differsFrom, more, err := req.differsFrom()
-			if err != nil {
-				return nil, err
-			}
+			differsFrom, more := req.differsFrom()
 			update.DepositDiffersFromRow = differsFrom
 			flags = append(flags, more...)
 			p := registrarPlan(r, update, "Book "+amount, "Booked "+amount+".", depositRows(update, r.Currency), flags...)
@@ -75,13 +64,15 @@ func accountWarning(req *request, r *registry.Registrar) (*change, error) {
 // that amount in update, and holds its current value at the call.
 func (req *request) accountLimit(r *registry.Registrar, what, subtitle, flag string, update *fsmpb.RegistrarUpdate, minor *int64) *change {
 	beforeMinor := *minor
+	amount := amountField("Amount in "+r.Currency, r.Currency)
+	amount.Value = registry.FormatAmount(beforeMinor, r.Currency)
 	update.AccountCurrency = otherCurrency(r)
 	return &change{
 		Head: accountHead(r, "Change the "+what, subtitle), Back: accountPath(r), Subject: r.ROID,
-		Fields: currencyFields(r, field{Name: "amount", Label: "Amount in " + r.Currency, Value: registry.FormatAmount(beforeMinor, r.Currency), Required: true}),
-		Plan: func() (_ *plan, err error) {
-			if *minor, err = req.parseAmount(r.Currency); err != nil || *minor < 0 {
-				return nil, cmp.Or(err, invalid("amount", "The amount cannot be negative"))
+		Fields: currencyFields(r, amount),
+		Plan: func() (*plan, error) {
+			if *minor = req.amount("amount", r.Currency).Minor(); *minor < 0 {
+				return nil, invalid("amount", "The amount cannot be negative")
 			}
 			var rows []difference
 			if *minor != beforeMinor {

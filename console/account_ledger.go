@@ -149,7 +149,7 @@ func accountLedger(req *request, r *registry.Registrar) (*list, error) {
 			link{Text: "Reverse an entry", URL: accountPath(r, "reverse")}),
 		Filters: currencyFields(r,
 			field{Name: "q", Label: "Name or no."}, field{Name: "kind", Label: "What", Kind: fieldSelect, Options: kinds},
-			field{Name: "month", Label: "Month", Hint: "YYYY-MM"},
+			monthFilter(),
 		),
 		Columns: entryColumns(), NewestFirst: true, Empty: "No such entries.",
 		Each: func(after string, yield func(row) bool) error { return req.searchLedger(a, after, yield) },
@@ -158,8 +158,8 @@ func accountLedger(req *request, r *registry.Registrar) (*list, error) {
 
 func (req *request) searchLedger(a *ledger.Account, after string, yield func(row) bool) error {
 	span := ledger.Month{Last: a.Last}
-	if text := req.value("month"); text != "" {
-		month, err := report.ParseMonth(text)
+	if req.value("month") != "" {
+		month, err := req.chosenMonth(0)
 		if err != nil {
 			return err
 		}

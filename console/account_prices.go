@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/query/typed"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/registry/money"
@@ -23,12 +24,24 @@ func (req *request) dayFilter(name string, fallback time.Time) (time.Time, error
 	return req.typedZone.parse(name, req.value(name))
 }
 
+// chosenMonth parses the filter field "month". It returns fallback if the field is empty.
+func (req *request) chosenMonth(fallback registry.Month) (registry.Month, error) {
+	if req.value("month") == "" {
+		return fallback, nil
+	}
+	month, err := typed.Month(req.value("month"))
+	if err != nil {
+		return 0, invalid("month", err.Error())
+	}
+	return month, nil
+}
+
 func accountPrices(req *request, r *registry.Registrar) (*list, error) {
 	return &list{
 		Head: accountHead(r, "Prices",
 			"What holds now, and every change that is announced, without tax. The price of a premium name is shown before it is registered.",
 			link{Text: "Promotions", URL: accountPath(r, "promotions")}),
-		Filters: []field{{Name: "from", Label: "From", Hint: req.zone.format(req.now, time.DateOnly)}},
+		Filters: []field{{Name: "from", Label: "From", Kind: fieldDay, Hint: req.zone.format(req.now, time.DateOnly)}},
 		Columns: []column{
 			{Name: "tld", Label: "TLD"}, {Name: "from", Label: "From"}, {Name: "class", Label: "Names"}, {Name: "currency", Label: "Currency"},
 			{Name: "create", Label: "Register, a year", Right: true}, {Name: "renew", Label: "Renew, a year", Right: true},
@@ -87,7 +100,7 @@ func accountRenewals(req *request, r *registry.Registrar) (*list, error) {
 		Head: accountHead(r, "Coming renewals",
 			"Names that expire before the date below, and what another year will cost without tax, in "+
 				r.Currency+". Those that are being transferred away first are under Transfers."),
-		Filters: currencyFields(r, nameFilter(), field{Name: "before", Label: "Before", Hint: req.zone.format(usual, time.DateOnly)}),
+		Filters: currencyFields(r, nameFilter(), field{Name: "before", Label: "Before", Kind: fieldDay, Hint: req.zone.format(usual, time.DateOnly)}),
 		Columns: []column{
 			{Name: "name", Label: "Name"}, {Name: "expires_at", Label: "Paid until"}, {Name: "then", Label: "Then"},
 			{Name: "price", Label: "A year", Right: true}, {Name: "sum", Label: "Sum so far", Right: true},

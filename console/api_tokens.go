@@ -98,7 +98,7 @@ func createAPIToken(req *request) (*change, error) {
 		Fields: []field{
 			{Name: "person", Label: "Acts as", Kind: fieldSelect, Options: owners},
 			{Name: "label", Label: "Purpose", Hint: "Such as: accounting."},
-			{Name: "days", Label: "Lasts for", Hint: "A number of days.", Value: strconv.Itoa(registry.DefaultAPITokenDays), Required: true},
+			{Name: "days", Label: "Lasts for", Kind: fieldNumber, Unit: "day", Most: registry.MaxAPITokenDays, Hint: "A number of days.", Value: strconv.Itoa(registry.DefaultAPITokenDays), Required: true},
 			{Name: "may", Label: "May", Kind: fieldSelect, Options: []option{{"read", "Only read"}, {"write", "Read and change"}}},
 			{Name: "from", Label: "Only from", Hint: "Addresses or networks such as 192.0.2.0/24, with spaces between them. Leave it empty for anywhere.", Mono: true},
 		},
@@ -106,15 +106,15 @@ func createAPIToken(req *request) (*change, error) {
 	}, err
 }
 
-func (req *request) planAPIToken() (*plan, error) {
-	days, err := strconv.ParseUint(req.value("days"), 10, 16)
-	if err != nil || days == 0 || days > registry.MaxAPITokenDays {
+func (req *request) planAPIToken() (_ *plan, err error) {
+	days := req.number("days")
+	if days == 0 {
 		return nil, invalid("days", "Give a number of days from 1 to "+formatCount(registry.MaxAPITokenDays))
 	}
 	create := &fsmpb.APITokenCreate{Label: req.value("label"), LifetimeSeconds: days * 24 * 3600, ReadOnly: req.value("may") != "write"}
 	create.Registrar, create.Name, _ = strings.Cut(strings.TrimPrefix(req.value("person"), "of:"), " ")
 	if create.Networks, err = registry.ParseAPITokenNetworks(splitWords(req.value("from"))); err != nil {
-		return nil, err
+		return nil, invalidEntry("from", err)
 	}
 	line := slices.Concat([]string{"api", "token", "create", "--person", create.GetName(), "--expires", fmt.Sprint(days, "d")},
 		flagEach("--registrar", []string{create.GetRegistrar()}), flagEach("--from", create.GetNetworks()), flagEach("--label", req.values("label")))

@@ -10,7 +10,6 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/money"
-	"cadastre/registry/policy/document"
 	"cadastre/store"
 )
 
@@ -166,24 +165,17 @@ func changeApprovalRules(req *request) (*change, error) {
 		Fields: []field{
 			groups,
 			{
-				Name: "list_rows", Label: "A list is long from", Value: fmt.Sprint(max(1, old.ListRows)),
+				Name: "list_rows", Label: "A list is long from", Kind: fieldNumber, Value: fmt.Sprint(max(1, old.ListRows)),
 				Hint: fmt.Sprintf("A number of names. A list of %d names, or one with a pattern, is always long.", alwaysLongRows),
 			},
-			{Name: "money", Label: "An amount is large from", Hint: "In any currency. With 0, every amount is.", Value: registry.Hundredths.Format(old.MoneyMinor)},
-			{Name: "lapse_days", Label: "A proposal waits for", Hint: "A number of days.", Value: fmt.Sprint(cmp.Or(old.LapseDays, usualLapseDays))},
+			{Name: "money", Label: "An amount is large from", Kind: fieldAmount, Hint: "In any currency. With 0, every amount is.", Value: registry.Hundredths.Format(old.MoneyMinor)},
+			{Name: "lapse_days", Label: "A proposal waits for", Kind: fieldNumber, Unit: "day", Hint: "A number of days.", Value: fmt.Sprint(cmp.Or(old.LapseDays, usualLapseDays))},
 		},
 	}, err
 }
 
 func (req *request) planApprovalRules(old *registry.ApprovalRules) (*plan, error) {
-	numbers, err := req.wholeNumbers("list_rows", "lapse_days")
-	if err != nil {
-		return nil, err
-	}
-	rules := &fsmpb.ApprovalRules{ListRows: numbers[0], LapseDays: numbers[1]}
-	if rules.MoneyMinor, err = document.ParseAmount(cmp.Or(req.value("money"), "0"), ""); err != nil {
-		return nil, invalid("money", err.Error())
-	}
+	rules := &fsmpb.ApprovalRules{ListRows: req.number32("list_rows"), LapseDays: req.number32("lapse_days"), MoneyMinor: req.amount("money", "").Minor()}
 	for _, group := range registry.ApprovalGroups() {
 		if slices.Contains(req.values("rule"), group.String()) {
 			rules.Groups = append(rules.Groups, uint32(group))

@@ -65,8 +65,8 @@ func listChanges(req *request) (*list, error) {
 		Head: head{Title: "Audit log", Subtitle: "Every change that you may see, the latest first. Times are " + req.zone.name() + "."},
 		Tabs: req.auditTabs(), NewestFirst: true, Empty: "No change fits.",
 		Filters: []field{
-			{Name: "actor", Label: "Person or registrar"}, {Name: "object", Label: "Object or case"}, {Name: "since", Label: "From", Hint: "YYYY-MM-DD"},
-			{Name: "until", Label: "Until", Hint: "YYYY-MM-DD"}, {Name: "q", Label: "Any words"},
+			{Name: "actor", Label: "Person or registrar"}, {Name: "object", Label: "Object or case"}, {Name: "since", Label: "From", Kind: fieldDay},
+			{Name: "until", Label: "Until", Kind: fieldDay}, {Name: "q", Label: "Any words"},
 			{Name: "kind", Label: "Kind", Kind: fieldSelect, Options: append(kinds, kindOption(0))},
 		},
 		Columns: []column{

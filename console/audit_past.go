@@ -74,7 +74,7 @@ func listPastRoles(req *request) (*list, error) {
 		Head: head{
 			Title: "Roles as of " + cmp.Or(req.value("at"), "today"), Subtitle: "Staff who are not listed had all roles, unless a row “all others” limited them.",
 		},
-		Tabs: req.auditTabs(), Empty: "Nobody was named.", Filters: []field{{Name: "at", Label: "Date", Hint: "YYYY-MM-DD"}, {Name: "q", Label: "Person or role"}},
+		Tabs: req.auditTabs(), Empty: "Nobody was named.", Filters: []field{{Name: "at", Label: "Date", Kind: fieldDay}, {Name: "q", Label: "Person or role"}},
 		Columns: []column{
 			{Name: "name", Label: "Person"}, {Name: "registrar", Label: "Of"},
 			{Name: "roles", Label: "Roles"}, {Name: "tlds", Label: "TLDs"}, {Name: "since", Label: "Since"},
@@ -101,7 +101,7 @@ func listPolicyChanges(req *request) (*list, error) {
 			Title: "Policy then and now", Subtitle: "The settings that differ from those of " + cmp.Or(req.value("at"), "a year ago") + ". “none” also means 0 or no.",
 		},
 		Tabs: req.auditTabs(), Empty: "All is as it was.",
-		Filters: []field{{Name: "at", Label: "Date", Hint: "YYYY-MM-DD"}, {Name: "tld", Label: "TLD"}, {Name: "q", Label: "Setting"}},
+		Filters: []field{{Name: "at", Label: "Date", Kind: fieldDay}, {Name: "tld", Label: "TLD"}, {Name: "q", Label: "Setting"}},
 		Columns: []column{{Name: "tld", Label: "TLD"}, {Name: "setting", Label: "Setting"}, {Name: "then", Label: "Then"}, {Name: "now", Label: "Now"}},
 		Each: req.rowsAsOf(req.now.AddDate(-1, 0, 0), func(tx *store.ReadTx, at time.Time) (rows []row) {
 			past := tx.Before(at.Add(time.Millisecond))

@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -180,22 +181,15 @@ func bankEffects(tx *store.ReadTx, v *visible.View, body any) []difference {
 // the similar payment from a bank statement.
 func differsFromField() field {
 	return field{
-		Name: "differs-from", Label: "Is not the payment with the number",
+		Name: "differs-from", Label: "Is not the payment with the number", Kind: fieldNumber, Most: math.MaxInt64,
 		Hint: "Leave this empty, unless you are told that a like payment is in the books. If that is another one, enter the number that you are told.",
 	}
 }
 
 // differsFrom reads the field of differsFromField. It returns the ledger row, and the equivalent
 // flags for the command line.
-func (req *request) differsFrom() (row uint64, flags []string, err error) {
-	text := req.value("differs-from")
-	if text == "" {
-		return 0, nil, nil
-	}
-	if row, err = strconv.ParseUint(text, 10, 63); err != nil {
-		return 0, nil, invalid("differs-from", "Give the number of an entry in the ledger")
-	}
-	return row, []string{"--differs-from", text}, nil
+func (req *request) differsFrom() (row uint64, flags []string) {
+	return req.number("differs-from"), req.filledFlags("differs-from")
 }
 
 func assignPayments(req *request) (*change, error) {

@@ -8,6 +8,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
+	"cadastre/query/typed"
 	"cadastre/query/visible"
 	"cadastre/registry/money"
 )
@@ -43,7 +44,8 @@ func dividePayment(req *request) (*change, error) {
 		}
 		shares := field{
 			Name: "shares", Label: "Shares", Kind: fieldLines, Mono: true, Required: true, Value: strings.Join(proposed, "\n"),
-			Hint: "On each line a reference, domain name or registrar, and its amount: bakery.example = 24.20. The rest waits.",
+			ReadLine: func(line string) (string, error) { return typed.Share(line, p.Currency) },
+			Hint:     "On each line a reference, domain name or registrar, and its amount: bakery.example = 24.20. The rest waits.",
 		}
 		c.Fields = append(c.Fields, shares, differsFromField())
 		c.Plan = func() (*plan, error) { return req.planDivision(p, req.linesOf("shares")) }
@@ -80,10 +82,7 @@ func placeSurplus(req *request) (*change, error) {
 }
 
 func (req *request) planDivision(payment *invoice.BankPayment, typed []string) (*plan, error) {
-	differsFrom, flags, err := req.differsFrom()
-	if err != nil {
-		return nil, err
-	}
+	differsFrom, flags := req.differsFrom()
 	command, err := payment.Division(typed, differsFrom)
 	if err != nil {
 		return nil, err

@@ -106,7 +106,7 @@ func (t *bankTable) fields() []field {
 		{Name: "table", Kind: fieldHidden},
 		{Name: "opening", Label: "Opening balance", Hint: "From the bank's statement. The two balances show that no row is missing."},
 		{Name: "closing", Label: "Closing balance"},
-		{Name: "closing-day", Label: "Day of the closing balance", Hint: "Such as 2027-03-31. Empty means the day of the last row."},
+		{Name: "closing-day", Label: "Day of the closing balance", Kind: fieldDay, Hint: "Empty means the day of the last row."},
 		{Name: "unchecked", Label: "Without balances", Kind: fieldTicks, Options: []option{{"yes", "Accept the file unchecked"}}},
 	}, t.columnFields(), []field{
 		{Name: "currency", Label: "Currency", Hint: "If no column has it."},

@@ -17,7 +17,7 @@ func closeMonth(req *request) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	fields := []field{{Name: "month", Label: "Month", Hint: "YYYY-MM", Value: status.NextMonth, Required: true}}
+	fields := []field{{Name: "month", Label: "Month", Kind: fieldMonth, Value: status.NextMonth, Required: true}}
 	if len(status.Months) == 0 {
 		confirm := option{"yes", "Another system has invoiced the sales before this month"}
 		fields = append(fields, field{Name: "elsewhere", Label: "Earlier months", Kind: fieldTicks, Options: []option{confirm}})

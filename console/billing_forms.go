@@ -1,16 +1,17 @@
 package console
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"fmt"
+	"math"
 	"slices"
-	"strconv"
 	"strings"
+	"time"
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
+	"cadastre/query/typed"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -18,7 +19,11 @@ import (
 // textFields returns a field for each text, with a field for the street inserted after the first.
 func textFields(texts []invoice.Text, street []string) (fields []field) {
 	for _, t := range texts {
-		fields = append(fields, field{Name: t.Name, Label: t.Label, Hint: strings.ToUpper(t.Help[:1]) + t.Help[1:] + ".", Value: *t.Value})
+		f := field{Name: t.Name, Label: t.Label, Hint: strings.ToUpper(t.Help[:1]) + t.Help[1:] + ".", Value: *t.Value}
+		if f.Kind = map[string]fieldKind{"country": fieldCountry, "email": fieldEmail, "tax-rate": fieldPercent}[t.Name]; f.Kind == fieldCountry {
+			f.Hint = ""
+		}
+		fields = append(fields, f)
 	}
 	return slices.Insert(fields, 1, field{Name: "street", Label: "Street", Kind: fieldLines, Value: strings.Join(street, "\n")})
 }
@@ -30,27 +35,7 @@ func (req *request) readTexts(texts []invoice.Text) {
 }
 
 // linesOf returns the lines of a field that are not empty.
-func (req *request) linesOf(name string) (lines []string) {
-	for line := range strings.Lines(req.value(name)) {
-		if line = strings.TrimSpace(line); line != "" {
-			lines = append(lines, line)
-		}
-	}
-	return lines
-}
-
-// wholeNumbers reads fields that hold numbers; an empty one is 0.
-func (req *request) wholeNumbers(names ...string) ([]uint32, error) {
-	numbers := make([]uint32, len(names))
-	for i, name := range names {
-		number, err := strconv.ParseUint(cmp.Or(req.value(name), "0"), 10, 32)
-		numbers[i] = uint32(number)
-		if err != nil {
-			return nil, invalid(name, "This is a whole number")
-		}
-	}
-	return numbers, nil
-}
+func (req *request) linesOf(name string) []string { return splitLines(req.value(name)) }
 
 // changedFields returns a preview row for each field whose value the form changes.
 func (req *request) changedFields(fields []field) (rows []difference) {
@@ -72,16 +57,12 @@ func changeBillingDetails(req *request, r *registry.Registrar) (*change, error) 
 		subtitle += " An invoice would lack " + details.Missing + "."
 	}
 	fields := append(textFields(details.Own.Texts(), details.Own.Party.Street),
-		field{Name: "terms-days", Label: "Days to pay", Hint: "0 selects those of the settings.", Value: fmt.Sprint(details.Own.TermsDays)},
+		field{Name: "terms-days", Label: "Days to pay", Kind: fieldNumber, Unit: "day", Hint: "0 selects those of the settings.", Value: fmt.Sprint(details.Own.TermsDays)},
 		taxChangesField(details.Own.TaxChanges))
 	return &change{
 		Head: accountHead(r, "Billing details", subtitle), Back: accountPath(r, "invoices"), Subject: r.ROID, Fields: slices.Clone(fields),
 		Plan: func() (*plan, error) {
-			days, err := req.wholeNumbers("terms-days")
-			if err != nil {
-				return nil, err
-			}
-			next := &invoice.BillingDetails{Party: invoice.BillingParty{Street: req.linesOf("street")}, TermsDays: days[0]}
+			next := &invoice.BillingDetails{Party: invoice.BillingParty{Street: req.linesOf("street")}, TermsDays: req.number32("terms-days")}
 			req.readTexts(next.Texts())
 			// an empty slice that is not nil removes the tax changes
 			next.TaxChanges = append(details.Own.TaxChanges[:0:0], req.taxChanges()...)
@@ -110,7 +91,7 @@ func taxChangesField(changes []invoice.BillingTaxChange) field {
 		lines = append(lines, c.String())
 	}
 	return field{
-		Name: "tax-changes", Label: "Changes of tax", Kind: fieldLines, Mono: true, Value: strings.Join(lines, "\n"),
+		Name: "tax-changes", Label: "Changes of tax", Kind: fieldLines, Mono: true, Value: strings.Join(lines, "\n"), ReadLine: readTaxChange,
 		Hint: "One on each line: the first day, the category, and the rate or the note, such as 2027-07-01 S 19. The tax above holds before the first.",
 	}
 }
@@ -146,19 +127,19 @@ func settingsFields(s *invoice.BillingSettings) []field {
 	}
 	return append(textFields(slices.Concat(s.Seller.Texts(), s.Tax.Texts()), s.Seller.Street),
 		taxChangesField(s.TaxChanges),
-		field{Name: "count-tax-from", Label: "Count tax against credit from", Value: s.CountTaxFrom,
+		field{Name: "count-tax-from", Label: "Count tax against credit from", Kind: fieldMonth, Value: s.CountTaxFrom,
 			Hint: "A month, such as 2027-03. Without one, a new registry always counts it, and one that was upgraded does not."},
 		field{Name: "tax-currency", Label: "Currency of the tax", Hint: "Invoices in other currencies state their tax in this one too.", Value: s.TaxCurrency},
-		field{Name: "rates", Label: "Exchange rates", Kind: fieldLines, Mono: true, Value: strings.Join(rates, "\n"),
+		field{Name: "rates", Label: "Exchange rates", Kind: fieldLines, Mono: true, Value: strings.Join(rates, "\n"), ReadLine: readExchangeRate,
 			Hint: "One on each line: the month, the currency, and what one unit is worth in the currency of the tax, such as 2027-03 USD 0.9213."},
-		field{Name: "terms-days", Label: "Days to pay", Value: fmt.Sprint(s.TermsDays)},
+		field{Name: "terms-days", Label: "Days to pay", Kind: fieldNumber, Unit: "day", Value: fmt.Sprint(s.TermsDays)},
 		field{
-			Name: "accounts", Label: "Bank accounts", Hint: "One on each line: currency, IBAN without spaces, and BIC.",
-			Kind: fieldLines, Mono: true, Value: strings.Join(accounts, "\n"),
+			Name: "accounts", Label: "Bank accounts", Hint: "One on each line: currency, IBAN and BIC.",
+			Kind: fieldLines, Mono: true, Value: strings.Join(accounts, "\n"), ReadLine: readBankAccount,
 		},
 		field{Name: "prefix", Label: "Prefix of the numbers", Hint: "Such as INV- or {year}-.", Mono: true, Value: s.NumberPrefix},
-		field{Name: "first", Label: "First number", Value: fmt.Sprint(max(1, s.FirstNumber))},
-		field{Name: "day", Label: "Close automatically on day", Hint: "Of the following month. With 0, months are closed by hand.", Value: fmt.Sprint(s.CloseOnDay)},
+		field{Name: "first", Label: "First number", Kind: fieldNumber, Most: math.MaxUint64, Value: fmt.Sprint(max(1, s.FirstNumber))},
+		field{Name: "day", Label: "Close automatically on day", Kind: fieldNumber, Hint: "Of the following month. With 0, months are closed by hand.", Value: fmt.Sprint(s.CloseOnDay)},
 		field{Name: "zone", Label: "Time zone", Hint: "Where days and months end, such as Europe/Amsterdam. Empty is UTC.", Value: s.TimeZone},
 		field{Name: "invoices", Label: "Invoices are issued", Kind: fieldSelect,
 			Options: []option{{"here", "Here"}, {"elsewhere", "Elsewhere, by an accounting system"}},
@@ -174,14 +155,10 @@ func settingsFields(s *invoice.BillingSettings) []field {
 
 // readSettings returns the billing settings that the form describes. logo is the current logo,
 // which is kept unless the form uploads another or removes it.
-func (req *request) readSettings(logo []byte) (*invoice.BillingSettings, error) {
-	numbers, err := req.wholeNumbers("terms-days", "day")
-	first, notNumber := strconv.ParseUint(cmp.Or(req.value("first"), "0"), 10, 64)
-	if err != nil || notNumber != nil {
-		return nil, cmp.Or(err, invalid("first", "This is a whole number"))
-	}
+func (req *request) readSettings(logo []byte) *invoice.BillingSettings {
 	s := &invoice.BillingSettings{
-		Seller: invoice.BillingParty{Street: req.linesOf("street")}, TermsDays: numbers[0], CloseOnDay: numbers[1], FirstNumber: first,
+		Seller:    invoice.BillingParty{Street: req.linesOf("street")},
+		TermsDays: req.number32("terms-days"), CloseOnDay: req.number32("day"), FirstNumber: req.number("first"),
 		NumberPrefix: req.value("prefix"), NoInvoices: req.value("invoices") == "elsewhere", Footer: req.linesOf("footer"), Logo: req.file("logo"),
 		TimeZone: req.value("zone"), Language: req.value("language"),
 	}
@@ -192,19 +169,56 @@ func (req *request) readSettings(logo []byte) (*invoice.BillingSettings, error) 
 	s.TaxChanges, s.CountTaxFrom, s.TaxCurrency = req.taxChanges(), req.value("count-tax-from"), req.value("tax-currency")
 	for _, line := range req.linesOf("rates") {
 		words := strings.Fields(line)
-		if len(words) != 3 {
-			return nil, invalid("rates", "A line has a month, a currency and a rate")
-		}
 		s.ExchangeRates = append(s.ExchangeRates, invoice.BillingExchangeRate{Month: words[0], Currency: words[1], Rate: words[2]})
 	}
 	for _, line := range req.linesOf("accounts") {
 		words := strings.Fields(line)
-		if len(words) < 2 || len(words) > 3 {
-			return nil, invalid("accounts", "A line has a currency, an IBAN without spaces, and perhaps a BIC")
-		}
 		s.BankAccounts = append(s.BankAccounts, invoice.BillingBankAccount{Currency: words[0], IBAN: words[1], BIC: strings.Join(words[2:], "")})
 	}
-	return s, nil
+	return s
+}
+
+func readTaxChange(line string) (string, error) {
+	words := strings.Fields(line)
+	for n := min(3, len(words)-1); n > 0; n-- { // a day has up to three words
+		day, err := typed.Day(strings.Join(words[:n], " "))
+		if err != nil && n == 1 {
+			return "", err
+		}
+		if err != nil {
+			continue
+		}
+		change := invoice.ParseTaxChange(day.Format(time.DateOnly) + " " + strings.Join(words[n:], " "))
+		if change.Rate != "" {
+			var hundredths int64
+			hundredths, err = typed.Percent(change.Rate)
+			change.Rate = registry.FormatPercent(hundredths)
+		}
+		return change.String(), err
+	}
+	return line, nil // it is a day alone, or refused with the other settings
+}
+
+func readExchangeRate(line string) (string, error) {
+	words := strings.Fields(line)
+	if len(words) < 3 {
+		return "", &typed.Error{Text: line, Reason: "lacks a month, a currency or a rate. Write a line such as 2027-03 USD 0.9213"}
+	}
+	currency, rate := words[len(words)-2], words[len(words)-1]
+	month, err := typed.Month(strings.Join(words[:len(words)-2], " "))
+	if err == nil {
+		rate, err = typed.Rate(rate)
+	}
+	return month.String() + " " + currency + " " + rate, err
+}
+
+func readBankAccount(line string) (string, error) {
+	words := strings.Fields(line)
+	if len(words) < 2 || len(words[0]) != len("EUR") {
+		return "", &typed.Error{Text: line, Reason: "lacks a currency or an account. Write a line such as EUR NL91 ABNA 0417 1643 00 ABNANL2A"}
+	}
+	number, bank, err := typed.BankAccount(strings.Join(words[1:], " "))
+	return strings.TrimSpace(words[0] + " " + number + " " + bank), err
 }
 
 func changeBillingSettings(req *request) (*change, error) {
@@ -226,10 +240,7 @@ func changeBillingSettings(req *request) (*change, error) {
 		},
 		Back: "/billing", BaseVersion: fmt.Sprint(revision), Fields: settingsFields(old),
 		Plan: func() (*plan, error) {
-			next, err := req.readSettings(old.Logo)
-			if err != nil {
-				return nil, err
-			}
+			next := req.readSettings(old.Logo)
 			rows := req.changedFields(settingsFields(old))
 			if len(req.file("logo")) > 0 {
 				rows = append(rows, difference{Subject: "Logo", After: describeFile(next.Logo)})

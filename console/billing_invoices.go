@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"strings"
@@ -28,7 +29,7 @@ func (req *request) invoiceList(h head, id registry.RegistrarID) (*list, error) 
 	open := map[string]invoice.OpenInvoice{}
 	l := &list{
 		Head: h, NewestFirst: true, Empty: "There is no " + req.such() + "invoice.",
-		Filters: []field{{Name: "q", Label: "Number, buyer or domain"}, {Name: "month", Label: "Month", Hint: "YYYY-MM"}},
+		Filters: []field{{Name: "q", Label: "Number, buyer or domain"}, monthFilter()},
 		Columns: []column{
 			{Name: "number", Label: "Number"}, {Name: "type", Label: "What"},
 			{Name: "registrar", Label: "Billed to"}, {Name: "month", Label: "Month"}, {Name: "issued_on"},
@@ -41,17 +42,14 @@ func (req *request) invoiceList(h head, id registry.RegistrarID) (*list, error) 
 	}
 	l.Each = func(after string, yield func(row) bool) error {
 		before, err := numberCursor(after, 1<<63)
-		month := req.value("month")
-		if month != "" && err == nil {
-			_, err = registry.ParseMonth(month)
-		}
-		if err != nil {
+		month, errMonth := req.chosenMonth(0)
+		if err = cmp.Or(err, errMonth); err != nil {
 			return err
 		}
 		return req.view(func(tx *store.ReadTx) error {
 			v, fits := req.visibleIn(tx), req.invoiceFilter(tx)
 			tx.InvoicesBefore(id, before, func(i *store.Invoice) bool {
-				matches := (month == "" || month == i.Month.String()) && fits(i)
+				matches := (month == 0 || month == i.Month) && fits(i)
 				return req.ctx.Err() == nil && (!matches || yield(req.invoiceRow(v, i, open[i.Number])))
 			})
 			return req.ctx.Err()

@@ -29,7 +29,7 @@ func changingCase(describe func(*request, *visible.Case) *change) func(*request)
 func writeCaseNote(req *request, c *visible.Case) *change { return req.noteForm(c.ID) }
 
 func reviewField() field {
-	return field{Name: "review", Label: "Review by", Hint: "A date, such as 2027-06-01."}
+	return field{Name: "review", Label: "Review by", Kind: fieldDay}
 }
 
 func newCaseFields() []field {

@@ -138,6 +138,9 @@ type changePage struct {
 	Tabs                  []link
 	Plan                  *plan
 	More                  template.HTML
+	// Readings tell what was read differently from how it was typed. Wrong has the fields that are refused.
+	Readings []string
+	Wrong    []field
 	// Version, Entries and Rows are digests of what the viewer is shown: the object's version, the
 	// form's values and the preview's rows. Once identifies this attempt.
 	Version, Entries, Rows, Once string
@@ -240,13 +243,15 @@ func (req *request) openChange(c *change) (page *changePage, conflict, err error
 
 // preview adds the plan to the page.
 func (req *request) preview(c *change, page *changePage) error {
-	if err := requireFilled(page.Early); err != nil {
+	readings, err := req.readFields(page.Early)
+	if err != nil {
 		return err
 	}
 	p, err := c.Plan()
 	if err != nil {
 		return err
 	}
+	page.Readings = readings
 	page.Plan, page.Entries, page.Rows = p, digestOfEntries(page.Early), digest(p.Rows, p.Identity)
 	if !p.NoReason && (p.Button != "" || req.reason() != "") {
 		reason := field{Name: "reason", Label: "Why", Hint: "It is kept in the log, with your name.", Value: req.reason(), Required: true}
@@ -278,15 +283,6 @@ func (req *request) preview(c *change, page *changePage) error {
 	})
 }
 
-func requireFilled(fields []field) error {
-	for _, f := range fields {
-		if f.Required && f.Value == "" {
-			return invalid(f.Name, "Fill in “"+cmp.Or(f.Label, f.Name)+"”")
-		}
-	}
-	return nil
-}
-
 // showChange shows the form with all that was typed, and the problem, if there is one.
 func (req *request) showChange(c *change, page *changePage, problem error) (err error) {
 	if req.needsPasskey(page.Plan) {
@@ -299,13 +295,7 @@ func (req *request) showChange(c *change, page *changePage, problem error) (err 
 	}
 	if problem != nil {
 		page.Problem, c.Head.Status = req.explain(problem), httpStatus(problem)
-	}
-	if refused, isRefusal := errors.AsType[*registry.Error](problem); isRefusal {
-		for _, fields := range [][]field{page.Early, page.Late} {
-			for i := range fields {
-				fields[i].IsWrong = fields[i].Name == refused.Field
-			}
-		}
+		page.Wrong = req.markWrong(problem, page.Early, page.Late)
 	}
 	page.useLabels()
 	return req.render("change.html", c.Head, page)

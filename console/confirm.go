@@ -163,7 +163,7 @@ func (req *request) checkConfirmed(page *changePage) error {
 	case time.Since(time.Unix(shownAt, 0)).Abs() > previewLifetime:
 		return conflicting("Not done now: the preview was too old. If you have not sent it before, confirm this one")
 	}
-	if err := requireFilled(page.Late); err != nil || !req.needsPasskey(page.Plan) {
+	if _, err := req.readFields(page.Late); err != nil || !req.needsPasskey(page.Plan) {
 		return err
 	}
 	if req.value("_passkey") == "" {

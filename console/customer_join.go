@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
@@ -33,8 +32,8 @@ func (req *request) joinForm(title string, plan func() (*plan, error), fields ..
 
 func joinCustomers(req *request) (*change, error) {
 	return req.joinForm("Join two customers", req.planJoin,
-		field{Name: "from", Label: "Customer", Hint: "The customer's number.", Required: true},
-		field{Name: "into", Label: "Is the same as customer", Required: true}), nil
+		field{Name: "from", Label: "Customer", Kind: fieldNumber, Hint: "The customer's number.", Required: true},
+		field{Name: "into", Label: "Is the same as customer", Kind: fieldNumber, Required: true}), nil
 }
 
 // joinEqualCustomers returns the form that joins equal customers, who have the same name and
@@ -45,8 +44,7 @@ func joinEqualCustomers(req *request) (*change, error) {
 }
 
 func (req *request) customerIn(v *visible.View, name string) (*invoice.Customer, error) {
-	number, _ := strconv.ParseUint(req.value(name), 10, 64) // no customer has the number 0
-	c, err := v.Customer(number, "")
+	c, err := v.Customer(req.number(name), "") // no customer has the number 0
 	if err != nil {
 		return nil, invalid(name, "There is no customer with the number "+req.value(name))
 	}

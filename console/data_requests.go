@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"cadastre/cluster/calls"
@@ -75,12 +76,12 @@ func addDataRequest(req *request) (*change, error) {
 		Fields: []field{
 			{Name: "id", Label: "Reference", Hint: "Your own file number.", Required: true}, {Name: "from", Label: "Who asks", Required: true},
 			{Name: "about", Label: "Domain name or contact id", Required: true, Mono: true}, {Name: "purpose", Label: "Purpose", Required: true},
-			{Name: "received", Label: "Received", Hint: "YYYY-MM-DD, or a time such as 2027-03-01 09:30. Empty means now."},
+			{Name: "received", Label: "Received", Kind: fieldTime, Hint: "A day, or a time such as 2027-03-01 09:30. Empty means now."},
 		},
 		Plan: func() (*plan, error) {
 			add := &fsmpb.DataRequestAdd{Id: req.value("id"), Requester: req.value("from"), Subject: req.value("about"), Purpose: req.value("purpose")}
-			if name, err := registry.ParseTypedName(add.GetSubject()); err == nil && name.Labels() > 1 {
-				add.Subject = string(name)
+			if name, err := req.readName(add.GetSubject(), fieldDomain); err == nil && strings.Contains(name.value, ".") {
+				add.Subject = name.value
 			}
 			received, err := req.dayFilter("received", time.Time{})
 			due := "72 hours from now"

@@ -11,10 +11,10 @@ import (
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/core"
+	"cadastre/query/typed"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/store"
-	"cadastre/zone"
 )
 
 const (
@@ -153,18 +153,18 @@ func findingCells(sentence, evidence, code string) []cell {
 }
 
 func (req *request) delegationToTest() (*clusterpb.TestDelegationRequest, error) {
-	name, err := registry.ParseTypedName(req.value("name"))
+	name, err := typed.Name(req.value("name"))
 	if err != nil {
-		return nil, err
+		return nil, invalid("name", err.Error())
 	}
 	asked := &clusterpb.TestDelegationRequest{Name: string(name), Unsigned: strings.EqualFold(req.value("ds"), "none")}
-	if asked.Servers, err = diagnose.ParseServers(strings.Fields(strings.ReplaceAll(req.value("ns"), ",", " "))); err != nil || asked.GetUnsigned() {
+	if asked.Servers, err = diagnose.ParseServers(typed.Words(req.value("ns"))); err != nil || asked.GetUnsigned() {
 		return asked, err
 	}
 	if req.value("ds") == "" {
 		return asked, nil
 	}
-	signers, err := zone.ParseDS(name, req.value("ds"))
+	signers, err := typed.DS(name, req.value("ds"))
 	asked.Ds = core.SignersToProto(signers)
 	return asked, err
 }

@@ -34,10 +34,11 @@ func formatAmount(amount money.Amount, currency string) string {
 	return groupDigits(amount.Format(currency))
 }
 
-// shortAmount is formatAmount without decimals that are all zero.
+// shortAmount is formatAmount without decimals that are all zero. It then has spaces between its
+// groups, because a comma could be taken for the decimal mark.
 func shortAmount(amount money.Amount, currency string) string {
 	if amount.Fits(registry.WholeAmounts) {
-		return groupDigits(amount.FormatIn(registry.WholeAmounts))
+		return strings.ReplaceAll(groupDigits(amount.FormatIn(registry.WholeAmounts)), ",", "\u00a0")
 	}
 	return formatAmount(amount, currency)
 }

@@ -33,7 +33,7 @@ func invitePerson(req *request, r *registry.Registrar) (*change, error) {
 			"The link works once, for seven days. With it the person logs in and adds a passkey. It also helps somebody who has lost one."),
 		Fields: []field{
 			{Name: "name", Label: "Name", Required: true},
-			{Name: "email", Label: "E-mail", Hint: "The link is mailed there. Leave it empty to get the link and pass it on yourself."}, roles,
+			{Name: "email", Label: "E-mail", Kind: fieldEmail, Hint: "The link is mailed there. Leave it empty to get the link and pass it on yourself."}, roles,
 		},
 		Back: back, Plan: func() (*plan, error) { return req.planInvitation(r) },
 	}, err
@@ -42,12 +42,6 @@ func invitePerson(req *request, r *registry.Registrar) (*change, error) {
 func (req *request) planInvitation(r *registry.Registrar) (*plan, error) {
 	name := req.value("name")
 	email := req.value("email")
-	if email != "" {
-		var err error
-		if email, err = registry.ParseTypedMailAddress(email); err != nil {
-			return nil, invalid("email", "An e-mail address is written as name@example.com")
-		}
-	}
 	set := &fsmpb.PersonSet{Name: name, Registrar: string(r.ID), Invitation: &fsmpb.Invitation{Email: email}}
 	for _, text := range req.values("role") {
 		role, err := registry.ParsePersonRole(text)

@@ -128,7 +128,7 @@ func (req *request) changeMail(to registry.Recipient, h head, back, hint string,
 	return &change{
 		Head: h, Back: back, BaseVersion: fmt.Sprint(old),
 		Fields: append([]field{
-			{Name: "address", Label: "E-mail address", Hint: hint, Value: old.Address},
+			{Name: "address", Label: "E-mail address", Kind: fieldEmail, Hint: hint, Value: old.Address},
 			{Name: "language", Label: "Language", Hint: "Such as en or de. Empty means the registry's.", Value: old.Language},
 		}, digest...),
 		Plan: func() (*plan, error) {
@@ -136,11 +136,6 @@ func (req *request) changeMail(to registry.Recipient, h head, back, hint string,
 				Recipient: string(to), Address: new(req.value("address")),
 				Language: new(req.value("language")), Digest: new(len(digest) > 0 && req.value("digest") == "true"),
 			}
-			address, err := registry.ParseTypedMailAddress(set.GetAddress())
-			if err != nil && set.GetAddress() != "" {
-				return nil, invalid("address", "Give one e-mail address without a name, such as info@nic.example")
-			}
-			set.Address = &address
 			yes := map[bool]string{false: "No", true: "Yes"}
 			rows := slices.DeleteFunc([]difference{
 				{Subject: "E-mail address", Before: old.Address, After: set.GetAddress()}, {Subject: "Language", Before: old.Language, After: set.GetLanguage()},

@@ -9,6 +9,7 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/query/listing"
+	"cadastre/query/typed"
 	"cadastre/registry"
 	"cadastre/registry/money"
 	"cadastre/store"
@@ -259,14 +260,14 @@ func (o *ordering) nameFields() []field {
 	case o.isEdit:
 		return []field{{Name: "name", Kind: fieldHidden}}
 	case o.isSingle:
-		return []field{{Name: "name", Label: "Domain name", Required: true, Mono: true}}
+		return []field{{Name: "name", Label: "Domain name", Kind: fieldDomain, Required: true, Mono: true}}
 	case o.kind == registry.KindContact:
 		return []field{{Name: "name", Label: "Contact id", Required: true, Mono: true}}
 	case o.kind == registry.KindHost:
-		return []field{{Name: "name", Label: "Host name", Required: true, Mono: true}}
+		return []field{{Name: "name", Label: "Host name", Kind: fieldHost, Required: true, Mono: true}}
 	default:
 		return []field{
-			{Name: "name", Label: "Names", Hint: "One per line.", Kind: fieldLines},
+			{Name: "name", Label: "Names", Hint: "With line ends, commas or spaces between them.", Kind: fieldLines},
 			{Name: "file", Label: "Or a file", Hint: "Names, or CSV with a column “name”; up to " + formatCount(maxOrderNames) + ".", Kind: fieldFile},
 			encodingField(),
 		}
@@ -287,7 +288,7 @@ func (o *ordering) load(i *orderItem) {
 		}
 		return
 	}
-	name, err := registry.ParseTypedName(i.name)
+	name, err := typed.Name(i.name)
 	if err != nil {
 		i.problem = "This is not a valid name"
 		return
@@ -342,6 +343,7 @@ func (o *ordering) parseNames() ([]listing.NamedDomain, error) {
 	if err != nil {
 		return nil, invalid("name", err.Error())
 	}
-	o.listNotes = notes
+	names, readings := registrableNames(o.tx, names, input)
+	o.listNotes = append(notes, readings...)
 	return names, nil
 }

@@ -45,12 +45,14 @@ func blankContact() *registry.Contact {
 // contactFormFields returns the fields for a contact. There is a set of fields for each form of the
 // postal address, and the form's type ("int" or "loc") begins their names.
 func contactFormFields(c *registry.Contact) (fields []field) {
+	country := ""
 	for _, p := range c.Postal {
+		country = p.Type + "cc"
 		for _, f := range []field{
 			{Name: "person", Label: "Name", Value: p.Name, Required: true}, {Name: "org", Label: "Organisation", Value: p.Organization},
 			{Name: "street", Label: "Street", Value: strings.Join(p.Street, "\n"), Kind: fieldLines}, {Name: "pc", Label: "Postal code", Value: p.PostalCode},
 			{Name: "city", Label: "City", Value: p.City, Required: true}, {Name: "sp", Label: "State or province", Value: p.StateProvince},
-			{Name: "cc", Label: "Country code", Hint: "Two letters, such as DE.", Value: p.CountryCode, Required: true},
+			{Name: "cc", Label: "Country", Kind: fieldCountry, Value: p.CountryCode, Required: true},
 		} {
 			f.Name = p.Type + f.Name
 			if p.Type == eppxml.PostalInt && len(c.Postal) > 1 {
@@ -63,39 +65,16 @@ func contactFormFields(c *registry.Contact) (fields []field) {
 		}
 	}
 	return append(fields,
-		field{Name: "email", Label: "E-mail", Value: c.Email, Required: true},
-		field{Name: "voice", Label: "Phone", Hint: "With the country first, such as +49 30 1234567.", Value: c.Voice.Number})
+		field{Name: "email", Label: "E-mail", Kind: fieldEmail, Value: c.Email, Required: true},
+		field{Name: "voice", Label: "Phone", Kind: fieldPhone, CountryField: country, Value: c.Voice.Number,
+			Hint: "As it is dialled in that country, or with a plus and the code of another."})
 }
 
 func (o *ordering) parsePostal(form string) eppxml.PostalInfo {
 	return eppxml.PostalInfo{Type: form, Name: o.value(form + "person"), Org: o.value(form + "org"), Addr: eppxml.PostalAddr{
 		Street: splitLines(o.value(form + "street")), City: o.value(form + "city"), SP: o.value(form + "sp"), PC: o.value(form + "pc"),
-		CC: strings.ToUpper(o.value(form + "cc")),
+		CC: o.value(form + "cc"),
 	}}
-}
-
-// contactEntry returns the validated, normalised value of a contact's field from the form. A value
-// that is unchanged is not validated.
-func (o *ordering) contactEntry(f *field) (string, error) {
-	switch input := o.value(f.Name); {
-	case input == f.Value:
-		return input, nil
-	case f.Name == "voice" && input != "":
-		if doubt := registry.PhoneNumberDoubt(input); doubt != "" {
-			return "", invalid(f.Name, "Check the number: "+doubt+". If it is right, write it in the form +49.301234567")
-		}
-		number, err := registry.ParsePhoneNumber(input)
-		return number, invalidEntry(f.Name, err)
-	case f.Name == "email":
-		address, err := registry.ParseTypedMailAddress(input)
-		return address, invalidEntry(f.Name, err)
-	case !strings.HasSuffix(f.Name, "cc"):
-		return input, nil
-	case len(input) != 2:
-		return "", invalid(f.Name, "Write the country as two letters, such as DE for Germany")
-	default:
-		return strings.ToUpper(input), nil
-	}
 }
 
 func composeNewContact(o *ordering, i *orderItem) error {
@@ -107,10 +86,7 @@ func composeNewContact(o *ordering, i *orderItem) error {
 	i.body = create
 	i.flags = []string{"--type", postal.Type}
 	for _, f := range contactFormFields(blankContact()) {
-		input, err := o.contactEntry(&f)
-		if err != nil {
-			return err
-		}
+		input := o.value(f.Name)
 		if f.Name == "email" {
 			create.Email = input
 		}
@@ -124,30 +100,16 @@ func composeNewContact(o *ordering, i *orderItem) error {
 }
 
 func composeContactUpdate(o *ordering, i *orderItem) error {
-	wanted, err := o.enteredContact(i.contact)
-	if err != nil {
-		return err
-	}
-	update := &eppxml.ContactUpdate{ID: i.name, Chg: i.changeContact(wanted)}
+	update := &eppxml.ContactUpdate{ID: i.name, Chg: i.changeContact(o.enteredContact(i.contact))}
 	update.Add, update.Rem = o.changeLocks(i)
 	i.body = update
 	return o.composeIdentity(i, "update", i.contact)
 }
 
 // enteredContact returns the contact with the names, addresses and telephone number of the form.
-func (o *ordering) enteredContact(old *registry.Contact) (*registry.Contact, error) {
+func (o *ordering) enteredContact(old *registry.Contact) *registry.Contact {
 	wanted := *old
-	for _, f := range contactFormFields(old) {
-		input, err := o.contactEntry(&f)
-		switch {
-		case err != nil:
-			return nil, err
-		case f.Name == "email":
-			wanted.Email = input
-		case f.Name == "voice":
-			wanted.Voice.Number = input
-		}
-	}
+	wanted.Email, wanted.Voice.Number = o.value("email"), o.value("voice")
 	wanted.Postal = nil
 	for _, form := range old.Postal {
 		p := o.parsePostal(form.Type)
@@ -156,7 +118,7 @@ func (o *ordering) enteredContact(old *registry.Contact) (*registry.Contact, err
 			City: p.Addr.City, StateProvince: p.Addr.SP, PostalCode: p.Addr.PC, CountryCode: p.Addr.CC,
 		})
 	}
-	return &wanted, nil
+	return &wanted
 }
 
 // changeContact compares the item's contact with the wanted version, adds a preview row for each

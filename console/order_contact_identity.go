@@ -2,7 +2,6 @@ package console
 
 import (
 	"errors"
-	"strings"
 
 	"cadastre/epp/eppxml"
 	"cadastre/registry"
@@ -18,7 +17,7 @@ func identityFields(c *registry.Contact) []field {
 			{"", "No number"}, {"national", "Personal number or identity card"}, {"passport", "Passport"},
 			{"company", "Register of companies or associations"}, {"tax", "Tax or VAT number"}, {"other", "Other"},
 		}},
-		{Name: "identity_country", Label: "Country that issued it", Value: c.Identity.Country, Hint: "Two letters, such as DE."},
+		{Name: "identity_country", Label: "Country that issued it", Kind: fieldCountry, Value: c.Identity.Country},
 	}
 }
 
@@ -33,7 +32,7 @@ func (o *ordering) composeIdentity(i *orderItem, verb string, old *registry.Cont
 	}
 	var number registry.IdentityNumber
 	if text := o.value("identity"); text != "" {
-		number = registry.IdentityNumber{Type: o.value("identity_type"), Country: strings.ToUpper(o.value("identity_country")), Number: text}
+		number = registry.IdentityNumber{Type: o.value("identity_type"), Country: o.value("identity_country"), Number: text}
 	} else if old.Identity.IsZero() && o.value("identity_type")+o.value("identity_country") != "" {
 		return invalid("identity", "Enter the identity number, or leave its type and country empty")
 	}

@@ -43,9 +43,7 @@ func (o *ordering) planCorrection(first *orderItem) (p *plan, err error) {
 	if first.problem != "" {
 		return o.planOf(c.items, orderCost{}), nil
 	}
-	if c.wanted, err = o.enteredContact(c.old); err != nil {
-		return nil, err
-	}
+	c.wanted = o.enteredContact(c.old)
 	err = o.within(func() error {
 		c.keepsCustomer = o.tx.FeatureLevel() >= registry.LevelOneCustomer
 		if err := c.addOtherContacts(); err != nil {

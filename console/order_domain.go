@@ -237,14 +237,15 @@ func orderUnlock(req *request) (*change, error) {
 		Head: orderHead("Lift a registry lock",
 			"Two of your people must ask within 24 hours and choose the same period. When it ends, the lock comes back automatically."),
 		Fields: []field{
-			{Name: "name", Label: "Name", Required: true, Mono: true}, {Name: "hours", Label: "For", Kind: fieldSelect, Options: spans, Value: "1"},
+			{Name: "name", Label: "Name", Kind: fieldDomain, Required: true, Mono: true},
+			{Name: "hours", Label: "For", Kind: fieldSelect, Options: spans, Value: "1"},
 		},
 		Back: "/do",
 		Plan: func() (*plan, error) {
-			name, errName := registry.ParseTypedName(req.value("name"))
-			hours, errHours := strconv.ParseUint(req.value("hours"), 10, 16)
-			if errName != nil || errHours != nil {
-				return nil, invalid("name", "Give the name of a domain and a number of hours")
+			name := registry.DomainName(req.value("name"))
+			hours, err := strconv.ParseUint(req.value("hours"), 10, 16)
+			if err != nil {
+				return nil, invalid("hours", "Choose for how long")
 			}
 			return &plan{
 				Button: "Ask to lift the lock", Dangerous: true, Lines: []string{commandLine("domain", "unlock", string(name), "--for", fmt.Sprint(hours, "h"))},

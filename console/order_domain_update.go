@@ -2,13 +2,13 @@ package console
 
 import (
 	"cmp"
-	"net/netip"
 	"slices"
 	"strings"
 
 	"cadastre/epp/orders"
 	"cadastre/fsm/core"
 	"cadastre/query/listing"
+	"cadastre/query/typed"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 )
@@ -42,7 +42,8 @@ func domainUpdateOrders() []order {
 		action: "Change", done: "Changed", line: "update", find: findUsersOfServer, compose: composeReplacement,
 		fields: func(*ordering, *orderItem) []field {
 			return []field{
-				{Name: "old", Label: "Old name server", Required: true, Mono: true}, {Name: "new", Label: "New name server", Required: true, Mono: true},
+				{Name: "old", Label: "Old name server", Kind: fieldHost, Required: true, Mono: true},
+				{Name: "new", Label: "New name server", Required: true, Mono: true},
 				dsChoiceField(),
 			}
 		},
@@ -56,10 +57,10 @@ func domainUpdateOrders() []order {
 func domainPartFields(how string, d *registry.Domain) []field {
 	have := orders.PartsOf(d)
 	fields := []field{
-		orders.Servers:  {Name: "ns", Label: "Name servers", Hint: "With spaces between them.", Value: strings.Join(have[orders.Servers], " ")},
+		orders.Servers:  {Name: "ns", Label: "Name servers", Hint: "One on each line.", Kind: fieldServers, Value: strings.Join(have[orders.Servers], "\n")},
 		orders.Contacts: {Name: "contact", Label: "Contacts", Hint: "Such as admin:jd1 tech:jd2.", Value: strings.Join(have[orders.Contacts], " ")},
 		orders.Signers: {
-			Name: "ds", Label: "DS records", Hint: "Only for DNSSEC. One a line, such as 12345 13 2 49FD…; DNSKEY records where the TLD takes keys.", Kind: fieldLines,
+			Name: "ds", Label: "DS records", Hint: "Only for DNSSEC. One a line, such as 12345 13 2 49FD…; DNSKEY records where the TLD takes keys.", Kind: fieldSigners,
 			Value: strings.Join(have[orders.Signers], "\n"),
 		},
 		orders.Statuses: clientStatusField(registry.KindDomain, d.Statuses),
@@ -85,19 +86,15 @@ func clientStatusField(kind registry.ObjectKind, have registry.Statuses) field {
 // attributes, a name may be followed by its IP addresses, which are returned in the same string as
 // the name.
 func (o *ordering) parseServers(fieldName string, tld *registry.TLD) (servers []string, err error) {
-	for _, word := range splitWords(o.value(fieldName)) {
-		if addr, err := netip.ParseAddr(word); err == nil {
-			if len(servers) == 0 || !tld.Policy.HostAttributes {
-				return nil, invalid(fieldName, "Name a host here, and give "+word+" to that host")
-			}
-			servers[len(servers)-1] += " " + addr.String()
-			continue
+	listed, err := typed.Servers(o.value(fieldName))
+	if err != nil {
+		return nil, invalid(fieldName, err.Error())
+	}
+	for _, s := range listed {
+		if len(s.Addresses) > 0 && !tld.Policy.HostAttributes {
+			return nil, invalid(fieldName, "Name a host here, and give "+s.Addresses[0].String()+" to that host")
 		}
-		name, err := registry.ParseTypedName(word)
-		if err != nil {
-			return nil, invalid(fieldName, err.Error())
-		}
-		servers = append(servers, string(name))
+		servers = append(servers, orders.Server(s.Name, s.Addresses))
 	}
 	return servers, nil
 }
@@ -112,7 +109,7 @@ func (o *ordering) parseParts(subtitle string, i *orderItem) (p orders.Parts, er
 		}
 	}
 	if text := o.value(subtitle + "ds"); text != "" {
-		if p[orders.Signers], err = orders.ParseSigners(i.tld, registry.DomainName(i.name), text); err != nil {
+		if p[orders.Signers], err = orders.ParseSigners(i.tld, registry.DomainName(i.name), typed.Signers(text, i.tld.Policy.KeyDataInterface)); err != nil {
 			return p, invalidEntry(subtitle+"ds", err)
 		}
 	}
@@ -227,10 +224,7 @@ func composeReplacement(o *ordering, i *orderItem) error {
 }
 
 func findUsersOfServer(o *ordering) (names []listing.NamedDomain, err error) {
-	old, err := registry.ParseTypedName(o.value("old"))
-	if err != nil {
-		return nil, invalid("old", err.Error())
-	}
+	old := registry.DomainName(o.value("old"))
 	read := 0
 	take := func(name registry.DomainName) bool {
 		if read++; len(names) == maxOrderNames || read > maxDueScan {

@@ -123,7 +123,7 @@ func (o *ordering) holderText(c *registry.Contact, name string) string {
 func (o *ordering) enteredHolder() error {
 	fields := o.newCustomerFields()
 	if o.value("registrant") == "" {
-		if err := requireFilled(o.filled(fields)); err != nil {
+		if _, err := o.readFields(o.filled(fields)); err != nil {
 			return err
 		}
 		o.newContact = &orderItem{name: o.value("new_id")}

@@ -23,7 +23,7 @@ func hostOrders() []order {
 		fields: func(_ *ordering, i *orderItem) []field {
 			have := addresses
 			have.Value = strings.Join(asTexts(i.host.Addresses), " ")
-			return []field{{Name: "new", Label: "Host name", Value: i.name, Required: true, Mono: true}, have, clientStatusField(kind, i.statuses)}
+			return []field{{Name: "new", Label: "Host name", Kind: fieldHost, Value: i.name, Required: true, Mono: true}, have, clientStatusField(kind, i.statuses)}
 		},
 	}, {
 		kind: kind, verb: "delete", title: "Delete a host",
@@ -51,7 +51,7 @@ func (o *ordering) parseAddresses() ([]string, error) {
 	for i, word := range words {
 		addr, err := netip.ParseAddr(word)
 		if err != nil {
-			return nil, invalid("addresses", "“"+word+"” is not an IP address")
+			return nil, invalid("addresses", "“"+word+"” is no IP address. Write one such as 192.0.2.1 or 2001:db8::1")
 		}
 		words[i] = addr.String()
 	}
@@ -82,10 +82,7 @@ func (o *ordering) changeLocks(i *orderItem) (add, remove []eppxml.Status) {
 }
 
 func composeHostUpdate(o *ordering, i *orderItem) error {
-	name, err := registry.ParseTypedName(o.value("new"))
-	if err != nil {
-		return invalid("new", err.Error())
-	}
+	name := registry.DomainName(o.value("new"))
 	want, err := o.parseAddresses()
 	added, removed := i.showsList("Addresses", asTexts(i.host.Addresses), want)
 	update := &eppxml.HostUpdate{Name: i.name, Add: &eppxml.HostAddRem{Addrs: orders.Addresses(added)}, Rem: &eppxml.HostAddRem{Addrs: orders.Addresses(removed)}}

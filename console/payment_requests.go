@@ -86,32 +86,21 @@ func newPaymentRequest(req *request) (*change, error) {
 		},
 		Back: paymentRequestsPath,
 		Fields: []field{
-			{Name: "names", Label: "Names", Hint: "Of one registrant, one on each line.", Kind: fieldLines, Required: true},
-			{Name: "years", Label: "Years", Hint: "Empty means the shortest period."},
+			{Name: "names", Label: "Names", Kind: fieldNames, Hint: "Of one registrant, one on each line.", Required: true},
+			{Name: "years", Label: "Years", Kind: fieldNumber, Unit: "year", Hint: "Empty means the shortest period."},
 		},
 		Plan: req.planPaymentRequest,
 	}, nil
 }
 
 func (req *request) planPaymentRequest() (*plan, error) {
-	years, err := req.wholeNumbers("years")
-	if err != nil {
-		return nil, err
-	}
-	c := &fsmpb.BillingRequest{Years: years[0]}
+	c := &fsmpb.BillingRequest{Years: req.number32("years"), Names: req.linesOf("names")}
 	p := &plan{
 		Button: "Send the request", Done: "The request is made.", NoReason: true,
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_BillingRequest{BillingRequest: c}}},
 	}
 	p.Do = func() (*outcome, error) { return req.sendPaymentRequests(p) }
 	return p, req.readVisible(func(v *visible.View) error {
-		for _, typed := range req.linesOf("names") {
-			name, err := registry.ParseTypedName(typed)
-			if err != nil {
-				return invalid("names", typed+" is no domain name")
-			}
-			c.Names = append(c.Names, string(name))
-		}
 		p.Lines = []string{commandLine(append([]string{"billing", "request", fmt.Sprint("--years=", c.GetYears())}, c.GetNames()...)...)}
 		return addAskedPrices(p, v, c)
 	})
@@ -136,13 +125,27 @@ func bookingToRequest(verb, title string) func(*request) (*change, error) {
 		return &change{
 			Head: head{Title: title, Subtitle: "This records money that has moved. It makes no transfer.", Crumbs: requestCrumbs()}, Back: paymentRequestsPath,
 			Fields: []field{
-				{Name: "request", Label: "Payment request", Mono: true, Required: true}, {Name: "amount", Label: "Amount with tax", Required: true},
+				{Name: "request", Label: "Payment request", Mono: true, Required: true}, amountField("Amount with tax", req.requestCurrency()),
 				{Name: "reference", Label: "Reference of the bank or the receipt", Hint: "Optional. A reference is booked only once, ever."},
-				{Name: "booked-on", Label: "Booking day", Hint: "Such as 2027-03-31. Empty means today."}, differsFromField(),
+				{Name: "booked-on", Label: "Booking day", Kind: fieldDay, Hint: "Empty means today."}, differsFromField(),
 			},
 			Plan: func() (*plan, error) { return req.planRequestBooking(verb) },
 		}, nil
 	}
+}
+
+// requestCurrency returns the currency of the payment request that the form names, or else that of a TLD.
+func (req *request) requestCurrency() (currency string) {
+	if req.readVisible(func(v *visible.View) error {
+		r, err := v.PaymentRequest(req.value("request"))
+		if err == nil {
+			currency = r.Currency
+		}
+		return err
+	}) != nil { // the plan says what is wrong
+		return req.currencyOf("")
+	}
+	return currency
 }
 
 func (req *request) planRequestBooking(verb string) (*plan, error) {
@@ -150,10 +153,7 @@ func (req *request) planRequestBooking(verb string) (*plan, error) {
 	if err := req.readVisible(func(v *visible.View) (err error) { r, err = v.PaymentRequest(req.value("request")); return err }); err != nil {
 		return nil, err
 	}
-	differsFrom, flags, err := req.differsFrom()
-	if err != nil {
-		return nil, err
-	}
+	differsFrom, flags := req.differsFrom()
 	book := &fsmpb.BillingBook{Reference: req.value("reference"), BookedOn: req.value("booked-on"), DiffersFromRow: differsFrom}
 	command, err := r.Booking(book, req.value("amount"), verb == "repay")
 	if err != nil {

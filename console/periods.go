@@ -2,7 +2,6 @@ package console
 
 import (
 	"fmt"
-	"strconv"
 	"time"
 
 	"cadastre/cluster/calls"
@@ -95,15 +94,9 @@ func listHeldNames(req *request) (*list, error) {
 func resumePeriods(req *request) (*change, error) {
 	return &change{
 		Head: head{Title: "End or extend the hold of periods", Crumbs: []link{{Text: "Periods", URL: "/periods"}}}, Back: "/periods",
-		Fields: []field{{Name: "in_hours", Label: "Hours from now", Hint: "0 ends the hold at once.", Value: "0", Required: true}},
+		Fields: []field{{Name: "in_hours", Label: "Hours from now", Kind: fieldNumber, Unit: "hour", Most: core.MaxHoldHours, Hint: "0 ends the hold at once.", Value: "0", Required: true}},
 		Plan: func() (*plan, error) {
-			hours, err := strconv.ParseUint(req.value("in_hours"), 10, 32)
-			if err != nil || hours > core.MaxHoldHours {
-				return nil, &registry.Error{
-					Code: registry.CodeParameterRange, Field: "in_hours", Value: req.value("in_hours"),
-					Reason: fmt.Sprintf("give a whole number of hours from 0 to %d", core.MaxHoldHours),
-				}
-			}
+			hours := req.number("in_hours")
 			p := &plan{
 				Button: "Set the end", Done: "The hold has its new end.",
 				Rows:     []difference{{Subject: "Periods run again", After: "In " + counted(int(hours), "hour", "hours")}},

@@ -200,10 +200,21 @@ func (k recordKind) changing(describe func(*request, *record) *change) func(*req
 // endOfDay reads a form field that holds a time or a date. A date stands for the last instant of
 // that day. An empty field gives the zero time.
 func (req *request) endOfDay(name string) (time.Time, error) {
-	if _, last, isLocal := req.typedZone.span(req.value(name)); isLocal && len(req.value(name)) == len(time.DateOnly) {
+	if _, last, isLocal := req.typedZone.span(req.value(name)); isLocal && !strings.Contains(req.value(name), ":") {
 		return last, nil
 	}
 	return req.dayFilter(name, time.Time{})
+}
+
+// asOfField returns the field for the day as of which a page is shown. If it cannot be read, the field
+// says so, and the page shows the present.
+func (req *request) asOfField(label string) field {
+	fields := req.filled([]field{{Name: "at", Label: label, Kind: fieldTime}})
+	if _, err := req.readFields(fields); err != nil {
+		req.markWrong(err, fields)
+		req.entries["at"] = ""
+	}
+	return fields[0]
 }
 
 // allowedLink returns a link to the address, or only its text if the viewer may not open the

@@ -39,19 +39,18 @@ func bulkRoutes() (all []route) {
 // that were ticked in a list.
 func (req *request) pastedNamesField() field {
 	return field{
-		Name: "names", Label: "Names", Hint: "One on each line, or the CSV of a list.", Kind: fieldLines, Mono: true, Value: strings.Join(req.values("key"), "\n"),
+		Name: "names", Label: "Names", Hint: "With line ends, commas or spaces between them, or the CSV of a list.", Kind: fieldNames, Mono: true, Value: strings.Join(req.values("key"), "\n"),
 	}
 }
 
 func (req *request) pastedNames() ([]string, error) { return req.pastedNamesUpTo(maxBulkNames) }
 
 func (req *request) pastedNamesUpTo(limit int) (names []string, err error) {
-	read, _, err := listing.ReadNames(strings.NewReader(req.value("names")), "The list", limit) // these forms ask for names alone
-	if err != nil {
-		return nil, invalid("names", err.Error())
-	}
-	for _, d := range read {
-		names = append(names, string(d.Name))
+	switch names = req.linesOf("names"); {
+	case len(names) == 0:
+		return nil, invalid("names", "The list names no domain")
+	case len(names) > limit:
+		return nil, invalid("names", "The list has more than "+formatCount(limit)+" names. Divide it")
 	}
 	return names, nil
 }

@@ -57,7 +57,7 @@ func bulkActions() []bulkAction {
 			Path: "/domains/set", planWords: planWords{"Change", "Changed", ""}, Action: bulkSet, Order: "/do/domain/update",
 			Description: "Replaces their contacts or name servers, whatever their locks. What you leave empty stays as it is.",
 			Fields: slices.Concat([]field{
-				{Name: "ns", Label: "Name servers", Hint: "One on each line.", Kind: fieldLines, Mono: true},
+				{Name: "ns", Label: "Name servers", Kind: fieldServers, Hint: "One on each line.", Mono: true},
 				{Name: "ds", Label: "DS records", Kind: fieldSelect, Options: []option{
 					{"", "Ask me if a signed name loses all its name servers"}, {keepDS, "Keep them"}, {removeDS, "Remove them"},
 				}},

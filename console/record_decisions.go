@@ -2,8 +2,8 @@ package console
 
 import (
 	"fmt"
+	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -13,9 +13,9 @@ import (
 	"cadastre/cluster/calls"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/typed"
 	"cadastre/registry"
 	"cadastre/store"
-	"cadastre/zone"
 )
 
 // decisionRoutes returns the routes by which staff change a domain regardless of its registrar and
@@ -163,15 +163,15 @@ func decideRestore(req *request, r *record) *change {
 func renewalFields() []field {
 	payers := []option{{"", "Its registrar, at the usual price"}, {"true", "Nobody: it is free"}}
 	return []field{
-		{Name: "years", Label: "Years", Value: "1", Required: true}, {Name: "free", Label: "Who pays", Kind: fieldSelect, Options: payers}, caseField(),
+		{Name: "years", Label: "Years", Kind: fieldNumber, Unit: "year", Most: math.MaxUint8, Value: "1", Required: true}, {Name: "free", Label: "Who pays", Kind: fieldSelect, Options: payers}, caseField(),
 	}
 }
 
 // renewalOf reads renewalFields. It also returns the equivalent arguments of "cadastre domain".
 func (req *request) renewalOf(name string) (*fsmpb.DomainServerRenew, []string, error) {
-	years, err := strconv.ParseUint(req.value("years"), 10, 8)
-	if err != nil || years == 0 {
-		return nil, nil, invalid("years", "A period is a number of years")
+	years := req.number("years")
+	if years == 0 {
+		return nil, nil, invalid("years", "A period has at least one year")
 	}
 	c := &fsmpb.DomainServerRenew{Name: name, PeriodYears: uint32(years), Free: req.value("free") == "true", Case: req.namedCase()}
 	arguments := []string{"renew", name, "--years", fmt.Sprint(years)}
@@ -207,8 +207,8 @@ func replaceableFields(d *registry.Domain) []field {
 
 func delegationFields(d *registry.Domain) []field {
 	return []field{
-		{Name: "ns", Label: "Name servers", Hint: "One on each line.", Kind: fieldLines, Mono: true, Value: strings.Join(asTexts(d.NameServerNames()), "\n")},
-		{Name: "ds", Label: "DS records", Hint: "On each line: key tag, algorithm, digest type, digest.", Kind: fieldLines, Mono: true, Value: strings.Join(signerLines(d.DS), "\n")},
+		{Name: "ns", Label: "Name servers", Kind: fieldServers, Hint: "One on each line.", Mono: true, Value: strings.Join(asTexts(d.NameServerNames()), "\n")},
+		{Name: "ds", Label: "DS records", Kind: fieldSigners, Hint: "On each line: key tag, algorithm, digest type, digest.", Mono: true, Value: strings.Join(signerLines(d.DS), "\n")},
 	}
 }
 
@@ -265,22 +265,22 @@ func decideSet(req *request, r *record) *change {
 // also returns the flag for an empty field, because the empty value has a meaning. Text with
 // parentheses or comments is passed whole, since its lines are not separate records.
 func (req *request) flagForEachLine(name string) []string {
-	if text := req.value(name); text == "" || strings.ContainsAny(text, "(;") {
+	text := req.value(name)
+	if name == "ds" {
+		text = typed.Signers(text, false)
+	}
+	if text == "" || strings.ContainsAny(text, "(;") {
 		return []string{"--" + name, text}
 	}
-	return flagEach("--"+name, splitLines(req.value(name)))
+	return flagEach("--"+name, splitLines(text))
 }
 
 func (req *request) serverSet() (*fsmpb.NameServerSet, error) {
-	set := &fsmpb.NameServerSet{}
-	for _, line := range splitLines(req.value("ns")) {
-		name, err := registry.ParseTypedName(line)
-		if err != nil {
-			return nil, invalid("ns", err.Error())
-		}
-		set.Names = append(set.Names, string(name))
+	names := req.linesOf("ns")
+	if slices.ContainsFunc(names, func(line string) bool { return strings.Contains(line, " ") }) {
+		return nil, invalid("ns", "Give only the names of the servers here, without their addresses")
 	}
-	return set, nil
+	return &fsmpb.NameServerSet{Names: names}, nil
 }
 
 // signerSet parses the DS records in the form field "ds". name is the domain that they are for, or
@@ -289,6 +289,6 @@ func (req *request) signerSet(name registry.DomainName) (*fsmpb.DelegationSigner
 	if req.value("ds") == "" {
 		return &fsmpb.DelegationSignerSet{}, nil
 	}
-	signers, err := zone.ParseDS(name, req.value("ds"))
+	signers, err := typed.DS(name, req.value("ds"))
 	return &fsmpb.DelegationSignerSet{Records: core.SignersToProto(signers)}, invalidEntry("ds", err)
 }

@@ -114,7 +114,7 @@ func (k recordKind) describeDomains(req *request, tx *store.ReadTx, l *list) {
 	l.Filters = append(slices.Insert(l.Filters, 1, field{Name: "contains", Label: "Contains"}),
 		field{Name: "status", Label: "State", Kind: fieldSelect, Options: req.stateOptions()},
 		field{Name: "tld", Label: "TLD", Kind: fieldSelect, Options: tlds},
-		field{Name: "expires_before", Label: "Expires before", Hint: "YYYY-MM-DD"},
+		field{Name: "expires_before", Label: "Expires before", Kind: fieldDay},
 		field{Name: "ns", Label: "Name server"},
 	)
 	for _, name := range []string{"contact", "created_since", "changed_since", "verification"} {

@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"fmt"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -69,15 +70,20 @@ type recordPage struct {
 	head     head
 	Address  string
 	At       string
+	AsOf     field
 	Subtitle phrase
 	Sections []recordSection
 	Timeline timeline
 }
 
 func (k recordKind) page(req *request) error {
+	asOf := req.asOfField("The record as it was on")
 	p, err := k.read(req)
 	if err != nil {
 		return err
+	}
+	if p.AsOf = asOf; asOf.IsWrong() {
+		p.head.Status = http.StatusUnprocessableEntity
 	}
 	return req.render("record.html", p.head, p)
 }

@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"cadastre/epp/orders"
@@ -116,13 +115,18 @@ func registrarSettings(r *registry.Registrar, u *fsmpb.RegistrarUpdate) []regist
 		{"iana-id", "IANA id (0: none)", r.IANAID, &u.IanaId},
 		{"street", "Street", strings.Join(have.Street, "\n"), &public.Street}, {"city", "City", have.City, &public.City},
 		{"state-province", "State or province", have.StateProvince, &public.StateProvince}, {"postal-code", "Postal code", have.PostalCode, &public.PostalCode},
-		{"country", "Country code", have.CountryCode, &public.CountryCode}, {"phone", "Phone", have.Phone, &public.Phone}, {"fax", "Fax", have.Fax, &public.Fax},
+		{"country", "Country", have.CountryCode, &public.CountryCode}, {"phone", "Phone", have.Phone, &public.Phone}, {"fax", "Fax", have.Fax, &public.Fax},
 		{"abuse-email", "E-mail for abuse", have.AbuseEmail, &public.AbuseEmail}, {"abuse-phone", "Phone for abuse", have.AbusePhone, &public.AbusePhone},
 		{"rdap-url", "RDAP base URL", have.RDAPBaseURL, &public.RdapBaseUrl}, {"whois-server", "WHOIS server", have.WHOISServer, &public.WhoisServer},
 		{"query-rate", "Most queries a second (0: the node's limit)", r.QueryRate, &u.QueryRate},
 		{"transform-rate", "Most changes a second (0: the node's limit)", r.TransformRate, &u.TransformRate},
 		{"change-limit", "Changes an hour before further ones wait for staff (0: no limit)", r.ChangeLimit, &u.ChangeLimit},
 	}
+}
+
+// registrarSettingKinds are the kinds of the settings that are neither a line of text nor a number.
+var registrarSettingKinds = map[string]fieldKind{
+	"street": fieldLines, "country": fieldCountry, "email": fieldEmail, "abuse-email": fieldEmail, "phone": fieldPhone, "fax": fieldPhone, "abuse-phone": fieldPhone,
 }
 
 // accreditable returns form options for all TLDs and for those TLDs that leave the data model to
@@ -155,9 +159,9 @@ func registrarChange(req *request, r *registry.Registrar) (*change, error) {
 		fields[2].Kind = fieldHidden
 	}
 	for _, s := range registrarSettings(r, newRegistrarUpdate()) {
-		f := field{Name: s.name, Label: s.label, Value: fmt.Sprint(s.have)}
-		if s.name == "street" {
-			f.Kind = fieldLines
+		f := field{Name: s.name, Label: s.label, Value: fmt.Sprint(s.have), Kind: registrarSettingKinds[s.name], CountryField: "country"}
+		if _, isNumber := s.into.(**uint32); isNumber {
+			f.Kind = fieldNumber
 		}
 		fields = append(fields, f)
 	}
@@ -200,19 +204,15 @@ func (req *request) planRegistrarChange(r *registry.Registrar) (*plan, error) {
 		case **string:
 			*into = &want
 		case **uint32:
-			number, err := strconv.ParseUint(want, 10, 32)
-			if err != nil {
-				return nil, invalid(s.name, "“"+s.label+"” is a whole number")
+			if want == "" {
+				return nil, invalid(s.name, "Fill in “"+s.label+"”")
 			}
-			*into = new(uint32(number))
+			*into = new(req.number32(s.name))
 		}
 		rows = append(rows, difference{Subject: s.label, Before: have, After: want})
 		for line := range strings.SplitSeq(want, "\n") {
 			flags = append(flags, "--"+s.name, line)
 		}
-	}
-	if err := core.ParseRegistrarContacts(u.Email, u.GetPublic()); err != nil {
-		return nil, invalidEntry("", err)
 	}
 	if u.GetUrl() != "" && disclose.WebAddress(u.GetUrl()) == "" {
 		return nil, invalid("url", "A web address is written as https://www.example.com")
@@ -272,7 +272,7 @@ func registrarCreation(req *request) (*change, error) {
 		},
 		Fields: []field{
 			{Name: "id", Label: "Id", Hint: "3 to 16 characters. It cannot be changed.", Required: true, Mono: true},
-			{Name: "name", Label: "Name", Required: true}, {Name: "email", Label: "E-mail"},
+			{Name: "name", Label: "Name", Required: true}, {Name: "email", Label: "E-mail", Kind: fieldEmail},
 			{Name: "currency", Label: "Currency", Hint: "Empty for that of its first TLD."}, {Name: "tld", Label: "Accredited for", Kind: fieldTicks, Options: tlds},
 			{Name: "kind", Label: "Kind", Kind: fieldSelect, Options: kinds},
 		},
@@ -291,9 +291,6 @@ func registrarCreation(req *request) (*change, error) {
 			Id: req.value("id"), Name: req.value("name"), Email: req.value("email"), Currency: currency, Tlds: req.values("tld"), Roid: randomROIDPart(),
 			Testing: kinds[kind].Value == "testing", House: kinds[kind].Value == "house",
 		}
-		if err := core.ParseRegistrarContacts(&create.Email, nil); err != nil {
-			return nil, invalidEntry("email", err)
-		}
 		command, next := &fsmpb.Command{Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: create}}, pathTo("registrars", create.GetId(), "onboarding")
 		p := &plan{Button: "Add " + create.GetName(), Do: req.withNewPassword(command, &create.PasswordHash, next)}
 		p.Dangerous = create.GetHouse()
@@ -305,9 +302,12 @@ func registrarCreation(req *request) (*change, error) {
 		}
 		arguments := []string{"registrar", "create", create.GetId()}
 		for i, f := range c.Fields[:len(c.Fields)-1] {
-			values := req.values(f.Name)
-			if f.Name == "currency" {
+			values := req.linesOf(f.Name)
+			switch f.Name {
+			case "currency":
 				values = []string{currency}
+			case "tld":
+				values = create.GetTlds()
 			}
 			p.Rows = append(p.Rows, difference{Subject: f.Label, After: strings.Join(values, ", ")})
 			if i > 0 {

@@ -10,6 +10,7 @@ import (
 
 	"cadastre/escrow"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/typed"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
@@ -98,17 +99,14 @@ func resendDeposit(req *request) (*change, error) {
 	name := req.path("tld")
 	h := head{Title: "Send a deposit of " + name, Crumbs: reportCrumbs(), Subtitle: "Deposits are sent automatically. Resend one if its recipient asks for it."}
 	date := field{
-		Name: "date", Label: "Day", Hint: "A deposit has the data of this day's beginning in UTC.", Value: req.now.UTC().Format(time.DateOnly), Required: true,
+		Name: "date", Label: "Day", Kind: fieldDay, Hint: "A deposit has the data of this day's beginning in UTC.", Value: req.now.UTC().Format(time.DateOnly), Required: true,
 	}
 	return &change{Head: h, Back: pathTo("reports", name, "deposits"), Fields: []field{date}, Plan: func() (*plan, error) {
-		day, err := time.Parse(time.DateOnly, req.value("date"))
-		if err != nil {
-			return nil, invalid("date", "Write a day as 2027-03-16")
-		}
+		day, _ := typed.Day(req.value("date")) // readFields has refused what is no day
 		p := &plan{Button: "Send the deposit of " + day.Format(dayLayout), Done: "The deposit is on its way.",
 			Lines:    []string{commandLine("escrow", "send", name, "--date", req.value("date"))},
 			Commands: []*fsmpb.Command{{Body: &fsmpb.Command_EscrowSend{EscrowSend: &fsmpb.EscrowSend{Tld: name, DayMs: day.UnixMilli()}}}}}
-		_, err = req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+		_, err := req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
 			for _, recipient := range tld.Policy.Escrow {
 				if d, found := tx.Deposit(recipient.Key(tld.Name, day)); found {
 					p.Rows = append(p.Rows, difference{Subject: recipient.To, Before: depositResult(req.zone, tx, d).Text, After: "Resent"})

@@ -94,9 +94,9 @@ func (req *request) requestedReport() (*report.Request, *clusterpb.ReportRequest
 	if err != nil || !slices.Contains(monthlyKinds, kind) {
 		return nil, nil, invalid("kind", "A monthly report is of transactions or of activity")
 	}
-	month, err := report.ParseMonth(cmp.Or(req.value("month"), report.MonthOf(req.now).Add(-1).String()))
+	month, err := req.chosenMonth(report.MonthOf(req.now).Add(-1))
 	if err != nil {
-		return nil, nil, invalid("month", "Write a month as 2027-03")
+		return nil, nil, err
 	}
 	return &report.Request{
 		Kind: kind, TLD: registry.DomainName(req.path("tld")), Month: month,

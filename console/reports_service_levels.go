@@ -11,18 +11,6 @@ import (
 
 func monthFilter() field { return field{Name: "month", Label: "Month", Hint: "such as 2027-03"} }
 
-// chosenMonth returns the month of monthFilter, or the present one.
-func (req *request) chosenMonth() (report.Month, error) {
-	if req.value("month") == "" {
-		return report.MonthOf(req.now), nil
-	}
-	month, err := report.ParseMonth(req.value("month"))
-	if err != nil {
-		return 0, invalid("month", "Write a month as 2027-03")
-	}
-	return month, nil
-}
-
 // figureCell returns a cell with a figure such as "at most 500" and its unit. Milliseconds that
 // make whole minutes are shown as minutes.
 func figureCell(figure, unit string) cell {
@@ -39,7 +27,7 @@ func figureCell(figure, unit string) cell {
 }
 
 func listServiceLevels(req *request) (*list, error) {
-	month, err := req.chosenMonth()
+	month, err := req.chosenMonth(report.MonthOf(req.now))
 	if err != nil {
 		return nil, err
 	}

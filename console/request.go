@@ -13,6 +13,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/recheck"
+	"cadastre/query/typed"
 	"cadastre/query/visible"
 	"cadastre/store"
 )
@@ -43,6 +44,8 @@ type request struct {
 	authenticatedAt time.Time
 	// visibleTo is nil until visibleIn has made it.
 	visibleTo *visible.Viewer
+	// entries has the values that readFields has read, by the names of their fields.
+	entries map[string]string
 }
 
 // view runs read in a read transaction on the node's state. read must not call view again, nor
@@ -54,10 +57,19 @@ func (req *request) view(read func(tx *store.ReadTx) error) error {
 // path returns what a wildcard of the route has matched.
 func (req *request) path(name string) string { return req.r.PathValue(name) }
 
-// value returns a field of the form, or else of the query, without space around it.
+// value returns a field of the form, or else of the query. Once readFields has run, it is what the
+// reader of the field's kind has made of it.
 func (req *request) value(name string) string {
+	if read, isRead := req.entries[name]; isRead {
+		return read
+	}
+	return req.typedValue(name)
+}
+
+// typedValue returns a field as it was typed, without the spaces and invisible marks around it.
+func (req *request) typedValue(name string) string {
 	if all := req.values(name); len(all) > 0 {
-		return strings.TrimSpace(strings.ReplaceAll(all[0], "\r\n", "\n"))
+		return typed.Trim(strings.ReplaceAll(all[0], "\r\n", "\n"))
 	}
 	return ""
 }

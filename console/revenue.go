@@ -64,11 +64,9 @@ func showRevenue(req *request) (err error) {
 		return err
 	}
 	now := calendar.MonthOf(req.now)
-	last := now
-	if req.value("month") != "" {
-		if last, err = registry.ParseMonth(req.value("month")); err != nil {
-			return err
-		}
+	last, err := req.chosenMonth(now)
+	if err != nil {
+		return err
 	}
 	if err := req.awaitLedger(); err != nil {
 		return err

@@ -38,7 +38,7 @@ func inviteStaff(req *request) (*change, error) {
 	if len(old.Roles) > 0 { // an invitation does not change existing roles
 		fields = nil
 	}
-	fields = slices.Insert(fields, 0, field{Name: "email", Label: "E-mail", Required: true})
+	fields = slices.Insert(fields, 0, field{Name: "email", Label: "E-mail", Kind: fieldEmail, Required: true})
 	if old.Name == "" {
 		name := field{Name: "name", Label: "Name", Hint: "In lower case, such as ann.lee.", Required: true}
 		fields = slices.Insert(fields, 0, name)
@@ -67,10 +67,7 @@ func (req *request) planStaffInvitation(old *registry.Person) (*plan, error) {
 		next = old
 		flags = nil
 	}
-	email, err := registry.ParseTypedMailAddress(req.value("email"))
-	if err != nil {
-		return nil, invalid("email", "An e-mail address is written as name@example.com")
-	}
+	email := req.value("email")
 	p, err := req.personPlan(old, next, &fsmpb.Invitation{Email: email})
 	if err != nil {
 		return nil, err

@@ -5,12 +5,12 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/internal/timetext"
+	"cadastre/query/typed"
 )
 
 // The layouts of times on pages, and in form fields.
 const (
-	dayLayout     = "2 Jan 2006"
+	dayLayout     = typed.DayLayout
 	minuteLayout  = "2 Jan 2006, 15:04"
 	minuteInField = "2006-01-02 15:04"
 )
@@ -83,18 +83,15 @@ func (z timeZone) instant(wall time.Time) time.Time {
 // span parses a day, a minute or a second that is written without a time zone, and returns its
 // first and its last millisecond. isLocal is false if the text has any other form.
 func (z timeZone) span(text string) (first, last time.Time, isLocal bool) {
-	for layout, length := range map[string]time.Duration{
-		time.DateOnly: 24 * time.Hour, minuteInField: time.Minute, minuteLayout: time.Minute, time.DateTime: time.Second,
-	} {
-		if wall, err := time.Parse(layout, strings.Replace(text, "T", " ", 1)); err == nil {
-			first = z.instant(wall)
-			if length < time.Hour {
-				return first, first.Add(length - time.Millisecond), true
-			}
-			return first, z.instant(wall.Add(length)).Add(-time.Millisecond), true
-		}
+	m, err := typed.Time(text)
+	if err != nil || m.HasZone {
+		return first, last, false
 	}
-	return first, last, false
+	first = z.instant(m.At)
+	if m.IsDay() {
+		return first, z.instant(m.At.Add(m.Length)).Add(-time.Millisecond), true
+	}
+	return first, first.Add(m.Length - time.Millisecond), true
 }
 
 // parse reads a day or a time. It is taken to be in the zone unless it has a UTC offset. Empty text
@@ -103,20 +100,24 @@ func (z timeZone) parse(fieldName, text string) (time.Time, error) {
 	if first, _, isLocal := z.span(text); isLocal || text == "" {
 		return first, nil
 	}
-	at, err := timetext.Parse(text)
+	m, err := typed.Time(text)
 	if err != nil {
-		return at, invalid(fieldName, "Write a time in "+z.name()+" as 2027-03-16 02:00, or a day as 2027-03-16")
+		return time.Time{}, invalid(fieldName, err.Error())
 	}
-	return at, nil
+	return m.At.UTC(), nil
 }
 
 // inUTC converts a day or a time that was typed in the zone for the command line and its parsers,
 // which read UTC. It returns the beginning and the end of that day or time. Any other text is
 // returned unchanged in both results.
 func (z timeZone) inUTC(text string) (first, last string) {
-	begin, end, isLocal := z.span(text)
-	if !isLocal || z.get() == time.UTC {
+	m, err := typed.Time(text)
+	switch {
+	case err != nil:
 		return text, text
+	case m.HasZone || (m.IsDay() && z.get() == time.UTC):
+		return m.String(), m.String()
 	}
+	begin, end, _ := z.span(text)
 	return begin.Format(time.RFC3339), end.Format(time.RFC3339Nano)
 }

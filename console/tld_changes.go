@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"crypto/rand"
 	"errors"
-	"net/netip"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/listing"
+	"cadastre/query/typed"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/registry/policy/document"
@@ -32,6 +32,9 @@ func changePolicyPart(req *request) (*change, error) {
 	part := parts[max(0, slices.IndexFunc(parts, func(p policyPart) bool { return p.Title == req.value("part") }))]
 	c := &change{Back: tldPath(tld), Subject: tld.ROID, Fields: part.fields(), Head: head{Title: part.Title + ": change the policy", Crumbs: tldCrumbs(tld),
 		Subtitle: "Nothing changes before you have seen the difference.", Actions: []link{{Text: "Edit all as TOML", URL: tldPath(tld, "toml", "change")}}}}
+	for i := range c.Fields {
+		c.Fields[i].Currency = cmp.Or(strings.ToUpper(req.value("currency")), tld.Policy.Currency)
+	}
 	c.BaseVersion = digest(usualPrices(&shown.Policy), retailPrices(&shown.Policy)) // an announced change alters them without a new version
 	c.Plan = func() (*plan, error) {
 		values := map[string]string{}
@@ -205,9 +208,9 @@ func addTLD(req *request) (*change, error) {
 	currency, _ := core.CurrencyOfNewAccount(currencies, nil)
 	return &change{Head: h, Back: "/tlds", Fields: []field{
 		{Name: "name", Label: "Name", Hint: "Such as example or co.example", Mono: true},
-		{Name: "servers", Label: "Its name servers", Hint: "One a line, with its addresses if it is under the TLD: a.nic.example 192.0.2.1", Kind: fieldLines, Mono: true},
+		{Name: "servers", Label: "Its name servers", Kind: fieldServers, Hint: "One a line, with its addresses if it is under the TLD: a.nic.example 192.0.2.1", Mono: true},
 		{Name: "currency", Label: "Currency", Hint: "Three letters of ISO 4217, such as EUR", Value: currency},
-		{Name: "create_price", Label: "Price of a year", Value: registry.FormatAmount(1000, currency)},
+		{Name: "create_price", Label: "Price of a year", Kind: fieldAmount, Currency: strings.ToUpper(cmp.Or(req.value("currency"), currency)), Value: registry.FormatAmount(1000, currency)},
 		{Name: "toml", Label: "Or a policy file, in the place of all this", Kind: fieldFile},
 	}, Plan: func() (*plan, error) {
 		next, err := req.parseTLD()
@@ -226,25 +229,14 @@ func (req *request) parseTLD() (*registry.TLD, error) {
 		}
 		return req.policyOf(file, nil)
 	}
-	name, err := registry.ParseTypedName(strings.TrimPrefix(req.value("name"), "."))
+	name, err := typed.Name(strings.TrimPrefix(req.value("name"), "."))
 	if err != nil {
 		return nil, invalid("name", err.Error())
 	}
 	var servers []registry.ApexServer
-	for line := range strings.Lines(strings.ReplaceAll(req.value("servers"), ",", " ")) {
-		words := strings.Fields(line)
-		if len(words) == 0 {
-			continue
-		}
-		server := registry.ApexServer{Name: registry.DomainName(words[0])}
-		for _, word := range words[1:] {
-			address, err := netip.ParseAddr(word)
-			if err != nil {
-				return nil, invalid("servers", word+" is not an IP address")
-			}
-			server.Addresses = append(server.Addresses, address)
-		}
-		servers = append(servers, server)
+	listed, _ := typed.Servers(req.value("servers")) // readFields has refused what is none
+	for _, s := range listed {
+		servers = append(servers, registry.ApexServer{Name: s.Name, Addresses: s.Addresses})
 	}
 	if len(servers) == 0 {
 		return nil, invalid("servers", "A TLD has at least one name server")

@@ -115,7 +115,7 @@ func phaseFields(req *request, _ *registry.TLD, p *registry.LaunchPhase) ([]fiel
 			rules.Values = append(rules.Values, rules.Options[i].Value)
 		}
 	}
-	hours := field{Name: "notice_hours", Label: "Hours for which an accepted claims notice counts", Hint: "For a claims phase or a qualified launch. Empty is 48."}
+	hours := field{Name: "notice_hours", Label: "Hours for which an accepted claims notice counts", Kind: fieldNumber, Unit: "hour", Hint: "For a claims phase or a qualified launch. Empty is 48."}
 	if p.NoticeHours != 0 {
 		hours.Value = fmt.Sprint(p.NoticeHours)
 	}
@@ -129,12 +129,11 @@ func phaseFields(req *request, _ *registry.TLD, p *registry.LaunchPhase) ([]fiel
 }
 
 func readPhase(req *request, _ *registry.TLD, p *registry.LaunchPhase, _ []registry.LaunchPhase) error {
-	hours, err := req.wholeNumbers("notice_hours")
-	if err := cmp.Or(req.readTime("from", &p.StartsAt), req.readTime("until", &p.EndsAt), err); err != nil {
+	if err := cmp.Or(req.readTime("from", &p.StartsAt), req.readTime("until", &p.EndsAt)); err != nil {
 		return err
 	}
 	isTicked := func(rule string) bool { return slices.Contains(req.values("rule"), rule) }
-	p.Type, p.Name, p.NoticeHours = req.value("type"), req.value("name"), hours[0]
+	p.Type, p.Name, p.NoticeHours = req.value("type"), req.value("name"), req.number32("notice_hours")
 	p.Applications, p.NoticeRequired, p.IsQualifiedLaunch = isTicked("applications"), isTicked("notice"), isTicked("qualified")
 	p.IsFirstComeSunrise = p.Type == registry.PhaseSunrise && !p.Applications
 	switch {

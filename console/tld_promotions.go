@@ -46,7 +46,7 @@ func promotionFields(req *request, tld *registry.TLD, p *registry.Promotion) ([]
 	until.Required = true
 	price := priceField("price", "Or a price", "For each year, or for a restore, without tax.", tld, p.PriceMinor)
 	price.Required = false
-	discount := field{Name: "discount", Label: "Discount in per cent"}
+	discount := field{Name: "discount", Label: "Discount in per cent", Kind: fieldNumber, Unit: "%", Most: policy.MaxDiscountPercent}
 	if p.DiscountPercent != 0 {
 		discount.Value = fmt.Sprint(p.DiscountPercent)
 	}
@@ -128,10 +128,8 @@ func (req *request) readOffer(tld *registry.TLD, p *registry.Promotion) error {
 	if req.value("price") != "" {
 		return req.readPrice("price", tld, &p.PriceMinor)
 	}
-	percent, err := strconv.ParseUint(strings.TrimSpace(strings.TrimSuffix(req.value("discount"), "%")), 10, 32)
-	if err != nil || percent == 0 || percent > policy.MaxDiscountPercent {
+	if p.DiscountPercent = req.number32("discount"); p.DiscountPercent == 0 {
 		return invalid("discount", "A discount is a whole number from 1 to 100, such as 20")
 	}
-	p.DiscountPercent = uint32(percent)
 	return nil
 }

@@ -10,7 +10,6 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
-	"cadastre/registry/policy/document"
 )
 
 // schedule describes a list of a policy whose entries have dates: announced prices, promotions or
@@ -168,7 +167,7 @@ func (s schedule[E]) plan(req *request, tld *registry.TLD, entries []E, entry *E
 }
 
 func (req *request) timeField(name, label, hint string, at time.Time) field {
-	return field{Name: name, Label: label, Hint: hint, Value: req.typedZone.inField(at)}
+	return field{Name: name, Label: label, Kind: fieldTime, Hint: hint, Value: req.typedZone.inField(at)}
 }
 
 // readTime reads a timeField. A time that was left as the form shows it keeps its seconds.
@@ -183,14 +182,11 @@ func (req *request) readTime(name string, into *time.Time) error {
 
 func priceField(name, label, hint string, tld *registry.TLD, minor int64) field {
 	currency := tld.Policy.Currency
-	return field{Name: name, Label: label + " in " + currency, Hint: hint, Value: registry.FormatAmount(minor, currency), Required: true}
+	return field{Name: name, Label: label + " in " + currency, Kind: fieldAmount, Currency: currency, Hint: hint, Value: registry.FormatAmount(minor, currency), Required: true}
 }
 
-func (req *request) readPrice(name string, tld *registry.TLD, into *int64) (err error) {
-	if *into, err = document.ParseAmount(req.value(name), tld.Policy.Currency); err != nil {
-		return invalid(name, err.Error())
-	}
-	if *into < 0 {
+func (req *request) readPrice(name string, tld *registry.TLD, into *int64) error {
+	if *into = req.amount(name, tld.Policy.Currency).Minor(); *into < 0 {
 		return invalid(name, "A price cannot be negative")
 	}
 	return nil

@@ -176,6 +176,11 @@ func (p *policyPart) fields() (fields []field) {
 				" (UTC)", "Enter a time of day such as 14:00. If it is empty, each name becomes available as soon as its periods end.", timeOfDay(s.Value)
 		} else if s.unit() != "" {
 			f.Label += " (" + s.unit() + ")"
+			if _, notNumber := strconv.ParseUint(s.Value, 10, 32); notNumber == nil {
+				f.Kind, f.Unit = fieldNumber, strings.TrimSuffix(s.unit(), "s")
+			}
+		} else if strings.HasSuffix(s.Key, "_price") {
+			f.Kind = fieldAmount
 		}
 		if f.Options = s.choices(); f.Options != nil {
 			f.Kind = fieldSelect

@@ -130,7 +130,8 @@ type policyVersion struct {
 
 // tldPage is the data for tld.html.
 type tldPage struct {
-	Path, At          string
+	Path              string
+	AsOf              field
 	Tabs              []link
 	Parts             []policyPart
 	Warnings          []string
@@ -142,7 +143,7 @@ type tldPage struct {
 
 func showTLD(req *request) error {
 	var h head
-	page := &tldPage{At: req.value("at")}
+	page := &tldPage{AsOf: req.asOfField("As of")}
 	_, err := req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
 		shown, version, err := req.requestedPolicy(tx, tld)
 		if err != nil {

@@ -7,16 +7,15 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"cadastre/cluster/calls"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/typed"
 	"cadastre/registry"
 	"cadastre/registry/money"
 	"cadastre/registry/policy"
-	"cadastre/registry/policy/document"
 	"cadastre/store"
 )
 
@@ -124,13 +123,14 @@ func makeToken(req *request) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
+	currency := req.currencyOf(req.value("name"))
 	return &change{Head: h, Back: "/tokens", Fields: []field{
 		{Name: "name", Label: "For", Hint: "One name, or a TLD for any name under it", Required: true, Mono: true},
 		registrar[0],
-		{Name: "price", Label: "Price of a year", Hint: "Empty for the usual one"},
-		{Name: "discount", Label: "Or per cent off"},
-		{Name: "from", Label: "Valid from", Hint: "Such as 2027-03-16; if left empty, at once"},
-		{Name: "until", Label: "Valid until", Hint: "It ends when this day begins; empty for never"},
+		{Name: "price", Label: "Price of a year", Kind: fieldAmount, Currency: currency, Hint: "Empty for the usual one"},
+		{Name: "discount", Label: "Or per cent off", Kind: fieldNumber, Unit: "%", Most: 100},
+		{Name: "from", Label: "Valid from", Kind: fieldTime, Hint: "If left empty, at once"},
+		{Name: "until", Label: "Valid until", Kind: fieldTime, Hint: "It ends when this day begins; empty for never"},
 		{Name: "also", Label: "Besides", Kind: fieldTicks,
 			Options: []option{{"unlocks-reserved", "It opens reserved names"},
 				{"premium", "For a TLD: its price or discount applies to premium names too"}, {"unlimited", "It can be used any number of times"},
@@ -140,13 +140,7 @@ func makeToken(req *request) (*change, error) {
 		if err != nil {
 			return nil, err
 		}
-		var currency string
-		if err := req.view(func(tx *store.ReadTx) error { currency = tx.CurrencyOf(t.Name + t.TLD); return nil }); err != nil {
-			return nil, err
-		}
-		if t.PriceMinor, err = document.ParseAmount(cmp.Or(req.value("price"), "0"), currency); err != nil {
-			return nil, invalid("price", err.Error())
-		}
+		t.PriceMinor = req.amount("price", currency).Minor()
 		return req.planToken(t, currency, registrar[0]), nil
 	}}, nil
 }
@@ -154,13 +148,11 @@ func makeToken(req *request) (*change, error) {
 func (req *request) parseToken() (t *registry.AllocationToken, err error) {
 	t = &registry.AllocationToken{Registrar: registry.RegistrarID(req.value("registrar")), HasPrice: req.value("price") != "",
 		Unlimited: slices.Contains(req.values("also"), "unlimited"), UnlocksReserved: slices.Contains(req.values("also"), "unlocks-reserved")}
-	if t.Name, err = registry.ParseTypedName(strings.TrimPrefix(req.value("name"), ".")); err != nil {
+	if t.Name, err = typed.Name(strings.TrimPrefix(req.value("name"), ".")); err != nil {
 		return nil, invalid("name", err.Error())
 	}
-	percent, err := strconv.ParseUint(cmp.Or(req.value("discount"), "0"), 10, 32)
-	t.DiscountPercent = uint32(percent)
-	if err != nil || percent > 100 || (percent > 0 && t.HasPrice) {
-		return nil, invalid("discount", "A discount is a whole number up to 100, in the place of a price")
+	if t.DiscountPercent = req.number32("discount"); t.DiscountPercent > 0 && t.HasPrice {
+		return nil, invalid("discount", "Give either a price or a discount")
 	}
 	if t.ValidFrom, err = req.typedZone.parse("from", req.value("from")); err != nil {
 		return nil, err

@@ -7,6 +7,7 @@
 //   data-passkey="JSON" a button that has a passkey made or shown before its form is sent
 //   data-tick-all="NAME" a hidden box that ticks or unticks all boxes of that name in its form
 //   data-counts         a button whose count and sum follow the ticked rows of its form, which may have data-price and data-currency
+//   data-calendar       a hidden button that picks a day for the input before it
 //   #ending             the warning that the login ends in data-seconds
 
 const refreshMs = 5000;
@@ -170,12 +171,28 @@ async function usePasskey(button) {
   }
 }
 
+/** The input stays one of text, so that a day can be pasted in any form. @param {HTMLElement} around */
+function pickDay(around) {
+  const [input, old] = /** @type {HTMLInputElement[]} */ (all("input", around));
+  const calendar = Object.assign(document.createElement("input"), { type: "date", className: "unseen", tabIndex: -1, ariaHidden: "true" });
+  const clock = /\d\d?:\d\d.*/.exec(input.value)?.[0];
+  old?.remove();
+  around.append(calendar);
+  calendar.value = /^\d{4}-\d\d-\d\d/.exec(input.value)?.[0] ?? "";
+  calendar.addEventListener("input", () => {
+    input.value = calendar.value && [calendar.value, clock].join(" ").trim();
+    input.focus();
+  });
+  calendar.showPicker();
+}
+
 document.addEventListener("click", async (event) => {
   const button = /** @type {Element} */ (event.target).closest("button");
   if (!button) return;
   const { passkey, copy, print } = button.dataset;
   if ((passkey ?? copy ?? print) !== undefined) event.preventDefault();
   if (passkey) await usePasskey(button);
+  if (button.matches("[data-calendar]")) pickDay(/** @type {HTMLElement} */ (button.parentElement));
   if (print !== undefined) window.print();
   if (copy) {
     await navigator.clipboard.writeText(document.getElementById(copy)?.textContent?.trim() ?? "");

@@ -1,13 +1,16 @@
 package listing
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"cadastre/internal/rowfile"
 	"cadastre/internal/timetext"
+	"cadastre/query/typed"
 	"cadastre/registry"
 )
 
@@ -18,14 +21,15 @@ type NamedDomain struct {
 	AuthInfo  string
 }
 
-// ReadNames reads up to limit names, given one a line or in the column "name" of a CSV file. A CSV file may
-// also have the expiry of each name. ReadNames also returns notes for the user. Errors and notes begin with file.
+// ReadNames reads up to limit names, with line ends, commas or spaces between them, or in the column "name" of a
+// CSV file, which may also have the expiry of each name. A repeated name counts once. ReadNames also returns notes for
+// the user. Errors and notes begin with file.
 func ReadNames(in io.Reader, file string, limit int) ([]NamedDomain, []string, error) {
 	column := rowfile.Column{Name: "expiresat", IsOptional: true}
 	return readNames(in, file, limit, column, func(d *NamedDomain, text string) error {
 		at, ok := timetext.ParseCell(text, time.UTC)
 		if !ok {
-			return fmt.Errorf("expires_at: %q: want a time such as 2027-01-31T00:00:00Z or a date such as 2027-01-31", text)
+			return &typed.Error{Text: text, Reason: "is neither a name nor a day of expiry, such as 2027-01-31"}
 		}
 		d.ExpiresAt = at
 		return nil
@@ -41,44 +45,131 @@ func ReadTransfers(in io.Reader, file string, limit int) ([]NamedDomain, []strin
 	})
 }
 
-// readNames reads a file with names and a second column. It calls take for each cell of the second column
-// that is not empty.
+// readNames reads a table of names with a second column, or else names with commas or spaces between
+// them. It calls take for each cell of the second column that is not empty.
 func readNames(
 	in io.Reader, file string, limit int, second rowfile.Column, take func(*NamedDomain, string) error,
 ) ([]NamedDomain, []string, error) {
-	rows, err := rowfile.NewReader(in, []rowfile.Column{{Name: "name", Others: []string{"domain", "domainname"}}, second})
+	content, err := io.ReadAll(in)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", file, err)
 	}
-	var names []NamedDomain
-	lines := map[registry.DomainName]int{}
+	list := &nameList{file: file, limit: limit, places: map[registry.DomainName]int{}}
+	notes, err := list.readTable(bytes.NewReader(content), second, take)
+	if err != nil && !list.hasColumns && hasNamesInOneLine(string(content)) {
+		list = &nameList{file: file, limit: limit, places: map[registry.DomainName]int{}}
+		err = list.readWords(string(content))
+	}
+	switch {
+	case err != nil:
+		return nil, nil, err
+	case len(list.names) == 0:
+		return nil, nil, fmt.Errorf("%s names no domain", file)
+	case list.repeats > 0:
+		notes = append(notes, fmt.Sprintf("%s: a name that is repeated counts once, so %d are left of %d.", file, len(list.names), len(list.names)+list.repeats))
+	}
+	return list.names, notes, nil
+}
+
+// nameList collects the names of a file, each once.
+type nameList struct {
+	file           string
+	limit, repeats int
+	names          []NamedDomain
+	lines          []int
+	// places has the index of each name in names and lines.
+	places map[registry.DomainName]int
+	// hasColumns is set once a row had a value in its second column, which must never be taken for a name.
+	hasColumns bool
+}
+
+func (l *nameList) add(d NamedDomain, line int) error {
+	at, isRepeated := l.places[d.Name]
+	switch {
+	case isRepeated && (l.names[at].AuthInfo != d.AuthInfo || !l.names[at].ExpiresAt.Equal(d.ExpiresAt)):
+		return fmt.Errorf("%s names %s in line %d and in line %d with different values: leave one of them", l.file, d.Name, l.lines[at], line)
+	case isRepeated:
+		l.repeats++
+	case len(l.names) == l.limit:
+		return fmt.Errorf("%s: more than %d names; divide the file", l.file, l.limit)
+	default:
+		l.places[d.Name] = len(l.names)
+		l.names = append(l.names, d)
+		l.lines = append(l.lines, line)
+	}
+	return nil
+}
+
+func (l *nameList) readTable(in io.Reader, second rowfile.Column, take func(*NamedDomain, string) error) (notes []string, err error) {
+	rows, err := rowfile.NewReader(in, []rowfile.Column{{Name: "name", Others: []string{"domain", "domainname"}}, second})
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", l.file, err)
+	}
 	for {
 		row, line, err := rows.Next()
 		if errors.Is(err, io.EOF) {
-			break
+			return rows.Notes(l.file), nil
 		}
 		if err != nil {
-			return nil, nil, fmt.Errorf("%s: %w", file, err)
+			return nil, fmt.Errorf("%s: %w", l.file, err)
 		}
 		var d NamedDomain
-		d.Name, err = registry.ParseTypedName(row[0])
+		d.Name, err = typed.Name(row[0])
 		if err == nil && row[1] != "" {
 			err = take(&d, row[1])
+			l.hasColumns = l.hasColumns || err == nil
 		}
 		if err != nil {
-			return nil, nil, fmt.Errorf("%s, line %d: %w", file, line, err)
+			return nil, fmt.Errorf("%s, line %d: %w", l.file, line, err)
 		}
-		if first, twice := lines[d.Name]; twice {
-			return nil, nil, fmt.Errorf("%s names %s in line %d and in line %d: leave one of them", file, d.Name, first, line)
+		if err := l.add(d, line); err != nil {
+			return nil, err
 		}
-		if len(names) == limit {
-			return nil, nil, fmt.Errorf("%s: more than %d names; divide the file", file, limit)
-		}
-		lines[d.Name] = line
-		names = append(names, d)
 	}
-	if len(names) == 0 {
-		return nil, nil, fmt.Errorf("%s names no domain", file)
+}
+
+// wordsOf returns the words of a line, none for a comment.
+func wordsOf(line string) []string {
+	if strings.HasPrefix(typed.Trim(line), "#") {
+		return nil
 	}
-	return names, rows.Notes(file), nil
+	return typed.Words(line)
+}
+
+// wholeName reads a name that nothing else in a row can be mistaken for: it has a dot, and does not
+// end with a number.
+func wholeName(word string) (registry.DomainName, error) {
+	name, err := typed.Name(word)
+	if err == nil && registry.CheckHostName("name", name) != nil {
+		return "", &typed.Error{Text: word, Reason: "is no whole domain name, such as shop.example"}
+	}
+	return name, err
+}
+
+// hasNamesInOneLine reports whether a line begins with two names, as no row of a table does.
+func hasNamesInOneLine(text string) bool {
+	for line := range strings.Lines(text) {
+		if words := wordsOf(line); len(words) > 1 {
+			_, notFirst := wholeName(words[0])
+			if _, notSecond := wholeName(words[1]); notFirst == nil && notSecond == nil {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (l *nameList) readWords(text string) error {
+	for i, line := range strings.Split(text, "\n") {
+		for _, word := range wordsOf(line) {
+			name, err := wholeName(word)
+			if err != nil {
+				return fmt.Errorf("%s, line %d: %w", l.file, i+1, err)
+			}
+			if err := l.add(NamedDomain{Name: name}, i+1); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }

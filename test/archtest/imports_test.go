@@ -45,7 +45,7 @@ func rules() []rule {
 	core := append(slices.Clip(state), "fsm/fsmpb", "fsm/core")
 	machine := append(slices.Clip(core), "fsm", "fsm/zone", "fsm/escrow", "fsm/mail", "fsm/billing", "fsm/privacy", "fsm/house")
 	services := slices.Concat(machine, []string{
-		"registry/policy/document", "zone", "zone/dnssec", "query/lookup", "query/namestate", "query/texts",
+		"registry/policy/document", "zone", "zone/dnssec", "query/lookup", "query/namestate", "query/texts", "query/typed",
 		"query/check", "query/contactcopy", "query/disclose", "query/events", "query/export", "query/history", "query/holds", "query/invoice", "query/ledger", "query/listing", "query/meter", "query/onboarding", "query/person", "query/report", "query/search",
 	})
 	with := func(base []string, more ...string) []string { return slices.Concat(base, more) }
@@ -83,7 +83,8 @@ func rules() []rule {
 		{"query/texts", types, "the site, mail and invoices share one catalogue"},
 		{"query/lookup", with(state, "query/disclose", "query/namestate"), "the lookup page shows no more than RDAP and WHOIS"},
 		{"query/namestate", with(state, "fsm/house", "query/texts", "zone"), "a name has the same state wherever it is shown"},
-		{"query/listing", with(state, "query/disclose"), "a list is the same in every service and on the command line"},
+		{"query/typed", with(types, "registry/policy/document", "query/texts", "zone"), "what people type is read alike in every front end, and never in Apply"},
+		{"query/listing", with(state, "query/disclose", "query/typed"), "a list is the same in every service and on the command line"},
 		{"query/history", with(machine, "query/disclose"), "the past reads the same on the command line and in the console"},
 		{"query/search", with(machine, "query/disclose", "query/listing", "query/history"), "a search finds the same, and records the same, in the console, the API and the command line"},
 		{"query/visible", with(machine, "query/history", "query/invoice", "query/namestate"), "what a person may see is decided once, below the front ends"},
@@ -245,6 +246,7 @@ func TestOnlyOwnersImportLibraries(t *testing.T) {
 		{"filippo.io/age", []string{"backup/offsite"}, "the encryption of backups stays behind one package"},
 		{"github.com/ProtonMail/go-crypto", []string{"escrow/sealed", "test/tmchtest"}, "OpenPGP stays behind one package"},
 		{"github.com/russellhaering/goxmldsig", []string{"epp/smd", "test/tmchtest"}, "XML signatures are for signed marks alone"},
+		{"github.com/nyaruka/phonenumbers", nil, "it unpacks its data at every start, so query/typed has a table that a test makes from it"},
 		{"github.com/miekg/dns", []string{"zone", "dnsedge", "cluster/observe", "node", "cmd", "test"}, "DNS records are made in zone"},
 	}
 	for _, s := range sources(t) {

@@ -1,0 +1,100 @@
+package typed
+
+import (
+	"net/netip"
+	"net/url"
+	"regexp"
+	"strings"
+	"unicode"
+
+	"cadastre/registry"
+	"cadastre/registry/idn"
+)
+
+// HostIn returns the part of a text that would be the host name if it were a URL or an e-mail address.
+func HostIn(text string) string {
+	// security teams write dots this way to keep addresses from becoming links
+	host := strings.ReplaceAll(Text(text), "[.]", ".")
+	if scheme, rest, isURL := strings.Cut(host, "://"); isURL && !strings.ContainsAny(scheme, "./?#") {
+		host = rest
+	}
+	if end := strings.IndexAny(host, `/\?#`); end >= 0 {
+		host = host[:end]
+	}
+	host, _, _ = strings.Cut(host[strings.LastIndex(host, "@")+1:], ":")
+	if decoded, err := url.PathUnescape(host); err == nil {
+		return strings.ToValidUTF8(decoded, "\uFFFD")
+	}
+	return host
+}
+
+// webAddress matches one URL, or a name with a path or a port. It does not match an e-mail address,
+// whose domain is seldom what is meant.
+var webAddress = regexp.MustCompile(`^(?:[A-Za-z]+://\S+|[^\s@:/?#]+\.[^\s@:/?#]+(?::\d+)?(?:[/?#]\S*)?)$`)
+
+// Name reads the name of a domain or a host, also from a pasted URL. It keeps every label.
+func Name(text string) (registry.DomainName, error) {
+	written := Text(text)
+	if webAddress.MatchString(written) {
+		written = HostIn(written)
+	}
+	name, err := registry.ParseTypedName(written)
+	switch {
+	case err == nil:
+		return name, nil
+	case idn.HasLongLabel(written):
+		return "", unreadable(text, "is too long for a domain name, which has at most 63 characters between two dots")
+	default:
+		return "", unreadable(text, "is no domain name. Write one with letters, digits, hyphens and dots, such as my-shop.example")
+	}
+}
+
+// WithoutWWW removes "www." from a name if the rest can be registered, and the name itself cannot.
+// Use it only for domains, and only where the result is shown before anything changes.
+func WithoutWWW(name registry.DomainName, isTLD func(registry.DomainName) bool) registry.DomainName {
+	if rest := name.Parent(); name.FirstLabel() == "www" && rest.Parent() != "" && !isTLD(rest) && isTLD(rest.Parent()) {
+		return rest
+	}
+	return name
+}
+
+// Words splits a list at its line ends, spaces, commas and semicolons.
+func Words(text string) []string {
+	return strings.FieldsFunc(Text(text), func(r rune) bool { return unicode.IsSpace(r) || r == ',' || r == ';' })
+}
+
+// serverLabel matches what providers write before a name server, such as "Nameserver 1:".
+var serverLabel = regexp.MustCompile(`(?i)(^|[\s,;])(?:(?:primary|secondary)(?: (?:name ?server|dns|ns))?|name ?servers?|dns(?: server)?|ns) ?#?\d* ?:`)
+
+// Servers reads a list of name servers, each of which may be followed by its IP addresses.
+func Servers(text string) (servers []registry.HostAttribute, err error) {
+	for _, word := range Words(serverLabel.ReplaceAllString(Text(text), "$1")) {
+		address, notAddress := netip.ParseAddr(word)
+		isAddress := notAddress == nil && address.Zone() == ""
+		switch {
+		case isAddress && len(servers) > 0:
+			last := &servers[len(servers)-1]
+			last.Addresses = append(last.Addresses, address)
+			continue
+		case isAddress:
+			return nil, unreadable(word, "is an address. Write the name of its server before it, such as ns1.shop.example "+word)
+		case strings.Count(word, ":") > 1 || (strings.Contains(word, ".") && isDigits(strings.ReplaceAll(word, ".", ""))):
+			return nil, &Error{Problem: BadAddress, Text: word, Reason: "is no IP address. Write one such as 192.0.2.1 or 2001:db8::1"}
+		}
+		name, err := Name(word)
+		if err != nil {
+			return nil, err
+		}
+		servers = append(servers, registry.HostAttribute{Name: name})
+	}
+	return servers, nil
+}
+
+// MailAddress reads one e-mail address.
+func MailAddress(text string) (string, error) {
+	address, err := registry.ParseTypedMailAddress(Text(text))
+	if err != nil {
+		return "", unreadable(text, "is no e-mail address. Write one such as info@shop.example")
+	}
+	return address, nil
+}
