@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -8,6 +9,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/outbox/webhook"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -35,10 +37,16 @@ func (s *Service) Execute(ctx context.Context, req *clusterpb.ExecuteRequest) (*
 	return &clusterpb.ExecuteResponse{Result: result, Person: person}, nil
 }
 
-// maxDryRunCommands bounds the commands of one dry run, and so the memory that it takes.
-const maxDryRunCommands = 10_000
+const (
+	// maxDryRunCommands bounds the commands of one dry run, and so the memory that it takes.
+	maxDryRunCommands = 10_000
+	// shortDryRun is how many commands are tried without waiting for a place among the long lists.
+	// They take a few milliseconds, and every preview of the console asks for them.
+	shortDryRun = 20
+)
 
-// DryRun tries an operator's commands on the newest state.
+// DryRun tries the caller's commands on the newest state. Besides what Execute takes, these may be
+// the commands that SetWebhook and DecideProposal send.
 func (s *Service) DryRun(ctx context.Context, req *clusterpb.DryRunRequest) (*clusterpb.DryRunResponse, error) {
 	if count := len(req.GetCommands()); count > maxDryRunCommands {
 		return nil, cluster.Refuse(registry.CodeParameterRange, "commands", fmt.Sprint(count),
@@ -46,7 +54,7 @@ func (s *Service) DryRun(ctx context.Context, req *clusterpb.DryRunRequest) (*cl
 	}
 	var commands []*fsmpb.Command
 	for _, given := range req.GetCommands() {
-		if err := s.checkCommand(ctx, given); err != nil {
+		if err := s.checkTried(ctx, given); err != nil {
 			return nil, err
 		}
 		command := fromCaller(ctx, given)
@@ -56,10 +64,27 @@ func (s *Service) DryRun(ctx context.Context, req *clusterpb.DryRunRequest) (*cl
 		commands = append(commands, command)
 	}
 	out := &clusterpb.DryRunResponse{}
-	return out, s.overRegister(ctx, func(ctx context.Context, tx *store.ReadTx) (err error) {
+	try := func(ctx context.Context, tx *store.ReadTx) (err error) {
 		out.Results, err = fsm.DryRun(tx, commands, ctx.Err)
 		return err
-	})
+	}
+	if len(commands) <= shortDryRun {
+		return out, s.ReadNewest(ctx, func(tx *store.ReadTx) error { return try(ctx, tx) })
+	}
+	return out, s.overRegister(ctx, try)
+}
+
+// checkTried makes the checks of the call that would send the command.
+func (s *Service) checkTried(ctx context.Context, command *fsmpb.Command) error {
+	set := command.GetWebhookSet()
+	switch {
+	case set == nil && command.GetApprovalDecide() == nil:
+		return s.checkCommand(ctx, command)
+	case set != nil && set.Url != nil:
+		return cmp.Or(cluster.CheckReason(command.GetReason()), webhook.CheckURL(set.GetUrl()))
+	default:
+		return cluster.CheckReason(command.GetReason())
+	}
 }
 
 // checkCommand makes the checks that a command must pass before it is proposed to the Raft log.

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/fsm"
 	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
@@ -195,7 +194,7 @@ func bookingPlan(book *fsmpb.BillingBook, subject string, line []string) (*plan,
 	return &plan{
 		Button: "Book " + amount, Done: "Booked " + amount + ".", Dangerous: true, NoReason: true, Commands: []*fsmpb.Command{command},
 		Rows: bookingRows(book, subject), Lines: []string{commandLine(append(line, "--reason", book.GetText())...)},
-	}, fsm.Lookup(command).Validate()
+	}, nil
 }
 
 func accountReverse(req *request, r *registry.Registrar) (*change, error) {

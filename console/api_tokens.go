@@ -121,13 +121,14 @@ func (req *request) planAPIToken() (_ *plan, err error) {
 	if create.GetReadOnly() {
 		line = append(line, "--read-only")
 	}
+	token, sum := registry.FormatAPIToken(registry.RegistrarID(create.GetRegistrar()), create.GetName(), [registry.LoginSecretOctets]byte(newLoginSecret()))
+	create.TokenSha256 = sum // that of a preview is thrown away
+	command := &fsmpb.Command{Body: &fsmpb.Command_ApiTokenCreate{ApiTokenCreate: create}}
 	return &plan{
 		Button: "Create the token", Dangerous: true, Lines: []string{commandLine(line...)},
-		Rows: apiTokenRows(create),
+		Rows: apiTokenRows(create), Commands: []*fsmpb.Command{command},
 		Do: func() (*outcome, error) {
-			token, sum := registry.FormatAPIToken(registry.RegistrarID(create.GetRegistrar()), create.GetName(), [registry.LoginSecretOctets]byte(newLoginSecret()))
-			create.TokenSha256 = sum
-			_, err := req.execute(&fsmpb.Command{Body: &fsmpb.Command_ApiTokenCreate{ApiTokenCreate: create}})
+			_, err := req.execute(command)
 			if number, waits := proposalFromError(err); waits {
 				return &outcome{Message: "The token will work once a second person has approved proposal " + number + ".", Secret: token}, nil
 			}

@@ -304,6 +304,7 @@ func decidingProposal(approves bool) func(*request) (*change, error) {
 			decision.Notes = append(decision.Notes, "Refused, it stays on the list until it is undone. A hold leaves the list when it is lifted.")
 			fields = []field{{Name: "undone", Label: "Undone", Kind: fieldTicks, Options: []option{{"true", "What it did has been undone"}}, Late: true}}
 		}
+		decision.Commands = []*fsmpb.Command{{Body: &fsmpb.Command_ApprovalDecide{ApprovalDecide: &fsmpb.ApprovalDecide{Number: p.Number, Approve: approves}}}}
 		decision.Do = func() (*outcome, error) {
 			_, err := req.admin.DecideProposal(req.ctx,
 				&clusterpb.DecideProposalRequest{Number: p.Number, Approve: approves, Reason: req.reason(), Undone: req.value("undone") != ""})

@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/query/typed"
@@ -85,9 +84,6 @@ func (req *request) planDivision(payment *invoice.BankPayment, typed []string) (
 	differsFrom, flags := req.differsFrom()
 	command, err := payment.Division(typed, differsFrom)
 	if err != nil {
-		return nil, err
-	}
-	if err := fsm.Lookup(command).Validate(); err != nil {
 		return nil, err
 	}
 	shares := command.GetBillingDecide().GetShares()

@@ -51,11 +51,10 @@ func TestStoryBankStatement(t *testing.T) {
 	finance.get("/billing/assign?key=5").submit(showChanges, "to", "registrar-b", "differs", "yes").has("--differs-from=").
 		submit("Assign 1 payment", "reason", "a second one")
 	byHand := func(more ...string) *page {
-		return finance.get("/registrars/registrar-b/deposit").submit(showChanges, append([]string{"amount", "1000", "booked-on", "2027-03-08"}, more...)...).
-			submit("Book", "reason", "a third one")
+		return finance.get("/registrars/registrar-b/deposit").submit(showChanges, append([]string{"amount", "1000", "booked-on", "2027-03-08"}, more...)...)
 	}
 	refusal := regexp.MustCompile(`--differs-from (\d+)`).FindStringSubmatch(byHand().has("is in the books already").Text)
-	byHand("differs-from", refusal[1]).has("Booked")
+	byHand("differs-from", refusal[1]).submit("Book", "reason", "a third one").has("Booked")
 	s.run(t, "registrar", "set", "registrar-b", "--deposit", "1000.00", "--differs-from", refusal[1])
 	finance.get("/billing/payments").has("There is no such payment")
 }

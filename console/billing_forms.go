@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/query/typed"
@@ -113,7 +112,7 @@ func billingPlan(command *fsmpb.Command, err error, button, done string, rows []
 	return &plan{
 		Button: button, Done: done, Rows: rows, Lines: []string{line}, Commands: []*fsmpb.Command{command}, Dangerous: true,
 		Notes: []string{"Invoices that were issued stay as they are."},
-	}, fsm.Lookup(command).Validate()
+	}, nil
 }
 
 func settingsFields(s *invoice.BillingSettings) []field {

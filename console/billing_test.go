@@ -23,10 +23,10 @@ func TestStoryBillingInTheConsole(t *testing.T) {
 	finance.get(home+"/billing").has("would lack a billing address").submit(showChanges, "country", "NL", "street", "A 1\nB").submit("Change the details", "reason", "contract")
 	finance.get(home).follow("Open an account").submit(showChanges, "code", "usd").submit("Open the account", "reason", "contract").has("0.00 USD")
 	pay := func() *page {
-		return finance.get(home+"/deposit?currency=USD").submit(showChanges, "amount", "21", "reference", "R-1").submit("Book", "reason", "bank")
+		return finance.get(home+"/deposit?currency=USD").submit(showChanges, "amount", "21", "reference", "R-1")
 	}
-	pay().has("21.00 USD")
-	pay().has("already booked")
+	pay().submit("Book", "reason", "bank").has("21.00 USD")
+	pay().refusesAt("reference").has("already booked")
 	finance.get(home+"/book?currency=USD").submit(showChanges, "amount", "100", "text", hostile).submit("Book 100.00 USD").has("−79.00 USD")
 	own.get(home+"/ledger?currency=USD").has("R-1", "Fee")
 	own.get(home+"/ledger?currency=USD&kind=drop-fee").has("Drop fees", "No such entries").lacks("R-1")
@@ -64,7 +64,7 @@ func TestStoryBillingOfTwoCurrenciesAndARestoreInTheConsole(t *testing.T) {
 	s.run(t, "tld", "apply", "-f", dir+"/shop.toml", "--yes")
 	s.run(t, "registrar", "set", "registrar-a", "--add-currency", "USD", "--add-tld", "shop", "--currency", "USD", "--deposit", "10.00")
 	finance, tech := s.as(t, "finance"), s.as(t, "tech-a")
-	tech.order("domain/create", "name", "both.example\nboth.shop\nmore.shop").has("for 10.00 EUR and 20.00 USD", "does not cover")
+	tech.order("domain/create", "name", "both.example\nboth.shop\nmore.shop").has("Register 2 names for 10.00 EUR and 10.00 USD", "The account")
 	tech.order("domain/create", "name", "both.example\nboth.shop").lacks("does not cover").submit("Register")
 	finance.get("/registrars").has("out of money in USD")
 

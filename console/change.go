@@ -75,14 +75,19 @@ type plan struct {
 	// UrgentUnder is the approval rule under which the change may be made at once and confirmed by
 	// the second person later. That choice is offered only while the rule is in force.
 	UrgentUnder registry.ApprovalGroup
-	// Commands are executed in order, and then the message Done is shown.
+	// Commands are tried for the preview. On confirmation they are executed in order, and then the
+	// message Done is shown.
 	Commands []*fsmpb.Command
 	Done     string
 	// Next, if set, is the page to go to afterwards, instead of the change's Back.
 	Next string
 	// Do, if set, is called instead of executing Commands. The commands that it proposes through
 	// the request, one after the other, take effect once however often the form is sent.
+	// Do is never called for the preview, so a plan that has it needs Commands or Try as well.
 	Do func() (*outcome, error)
+	// Try, if set, is called instead of trying Commands. It changes nothing but the plan, whose rows
+	// it may give a problem. It returns the refusal of the change as a whole.
+	Try func() error
 }
 
 // harmfulVerbs are the first words of the buttons of changes that take something away from
@@ -150,6 +155,8 @@ type changePage struct {
 	Passkey string
 	// HasForm is set if there are fields to fill in before the preview.
 	HasForm, HasFile, MayBeUrgent, IsUrgent bool
+	// trialFailed is set if the plan's trial has come to no verdict.
+	trialFailed bool
 }
 
 // isTicked reports whether the preview's row with this key was left ticked. It is for use within
@@ -200,6 +207,9 @@ func (req *request) serveChange(describe func(*request) (*change, error)) error 
 	if errors.Is(err, registry.CodeOutcomeUnknown) {
 		page.Once = req.value("_once") // so that another click repeats this attempt instead of starting a new one
 	}
+	if isRefused(err) {
+		err = atField(err, slices.Concat(page.Early, page.Late))
+	}
 	if err != nil {
 		return req.showChange(c, page, err)
 	}
@@ -241,7 +251,7 @@ func (req *request) openChange(c *change) (page *changePage, conflict, err error
 	return page, conflict, nil
 }
 
-// preview adds the plan to the page.
+// preview adds the plan to the page, and tries it.
 func (req *request) preview(c *change, page *changePage) error {
 	readings, err := req.readFields(page.Early)
 	if err != nil {
@@ -253,6 +263,10 @@ func (req *request) preview(c *change, page *changePage) error {
 	}
 	page.Readings = readings
 	page.Plan, page.Entries, page.Rows = p, digestOfEntries(page.Early), digest(p.Rows, p.Identity)
+	refusal := req.try(page)
+	if page.Plan == nil {
+		return refusal
+	}
 	if !p.NoReason && (p.Button != "" || req.reason() != "") {
 		reason := field{Name: "reason", Label: "Why", Hint: "It is kept in the log, with your name.", Value: req.reason(), Required: true}
 		if !req.isStaff() {
@@ -273,8 +287,8 @@ func (req *request) preview(c *change, page *changePage) error {
 			delete(page.Unticked, key)
 		}
 	}
-	if page.More, err = req.fragment(cmp.Or(p.Template, "nothing"), p.Data); err != nil || p.UrgentUnder == 0 {
-		return err
+	if page.More, err = req.fragment(cmp.Or(p.Template, "nothing"), p.Data); err != nil || refusal != nil || p.UrgentUnder == 0 {
+		return cmp.Or(err, refusal)
 	}
 	return req.view(func(tx *store.ReadTx) error {
 		rules := tx.ApprovalRules()

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/query/visible"
@@ -60,9 +59,6 @@ func newJoinPlan() *plan {
 
 func (req *request) addJoin(v *visible.View, p *plan, from, into uint64) error {
 	join := &fsmpb.Command{Body: &fsmpb.Command_CustomerJoin{CustomerJoin: &fsmpb.CustomerJoin{From: from, Into: into}}}
-	if err := fsm.Lookup(join).Validate(); err != nil {
-		return err
-	}
 	row, err := joinRow(v, join.GetCustomerJoin())
 	p.Rows = append(p.Rows, row)
 	p.Commands = append(p.Commands, join)
@@ -113,6 +109,8 @@ func (req *request) offeredJoins(v *visible.View) (map[uint64]uint64, error) {
 func (req *request) planEqualJoins() (*plan, error) {
 	p := newJoinPlan()
 	p.StartsUnticked = true // a join cannot be undone
+	commands := map[string]*fsmpb.Command{}
+	p.Try = func() error { return req.tryRows(p, commands, func(int) {}) }
 	err := req.readVisible(func(v *visible.View) error {
 		joins, err := req.offeredJoins(v)
 		if err != nil {
@@ -125,6 +123,7 @@ func (req *request) planEqualJoins() (*plan, error) {
 				return err
 			}
 			p.Rows[len(p.Rows)-1].Key = fmt.Sprint(from)
+			commands[fmt.Sprint(from)] = p.Commands[len(p.Commands)-1]
 		}
 		return nil
 	})

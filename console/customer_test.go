@@ -75,7 +75,7 @@ func checkCorrection(t *testing.T, s *site) {
 			t.Errorf("%s is ticked although this may be somebody else", attribute(box, "value"))
 		}
 	}
-	preview.submit("Change the details", "_tick", "cakes").has("Changed 2 of 4", "has locked her-locked.example")
+	preview.submit("Change the details", "_tick", "cakes").has("Changed 2 of 4", "her-locked.example uses this contact, and the registry has locked that name")
 	for _, id := range []string{"mill", "cakes"} {
 		holdsAll(t, s.run(t, "contact", "status", id), "Jane Müller", "new@mail.invalid")
 	}

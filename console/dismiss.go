@@ -97,6 +97,9 @@ func (req *request) planDismissal(d *dismissal) (*plan, error) {
 		p.Warnings = d.Warnings
 		p.Lines = []string{req.reasoned(append([]string{d.Verb, "dismiss"}, open...)...)}
 	}
+	for part := range slices.Chunk(open, core.MaxDismissed) {
+		p.Commands = append(p.Commands, d.Command(part))
+	}
 	p.Do = func() (*outcome, error) {
 		return req.dismiss(d, slices.DeleteFunc(open, func(id string) bool { return !req.isTicked(id) }))
 	}

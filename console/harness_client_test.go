@@ -104,6 +104,7 @@ func (c *client) send(method, address, contentType string, body io.Reader) *page
 		}
 		c.t.Fatalf("%s %s: %s", method, address, p.Text)
 	}
+	p.checkTried()
 	return p
 }
 

@@ -32,7 +32,7 @@ func TestStoryStaffRegisterDirectly(t *testing.T) {
 	})
 	t.Run("a refused name leaves no contact", func(t *testing.T) {
 		before := s.run(t, "contact", "list", "--registrar", "nic")
-		clerk.order("domain/new", append(customer, "name", "refused.example", "contact", "tech:nobody")...).submit("Register").has("Not done")
+		clerk.order("domain/new", append(customer, "name", "refused.example", "contact", "tech:nobody")...).refusesAt("contact")
 		if after := s.run(t, "contact", "list", "--registrar", "nic"); after != before {
 			t.Errorf("the contacts were\n%s\nand are\n%s", before, after)
 		}
@@ -63,7 +63,7 @@ func TestStoryStaffRegisterDirectly(t *testing.T) {
 	t.Run("with a second person", func(t *testing.T) {
 		s.askSecondFor(t, "'names'")
 		clerk.get("/domains/inside.example").follow("Change").submit(showChanges, "ns", "ns.second.invalid").submit("Change").has("Not done yet")
-		clerk.get("/approvals/1/approve").submit("Approve", "reason", "my own").has("A second person must approve this order")
+		clerk.get("/approvals/1/approve").has("A second person must approve this order").lacks(`name="_do"`)
 		s.run(t, "approval", "approve", "1")
 		holdsAll(t, s.run(t, "domain", "list", "--registrar", "nic"), "ns.second.invalid")
 	})

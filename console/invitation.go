@@ -59,7 +59,7 @@ func (req *request) planInvitation(r *registry.Registrar) (*plan, error) {
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PersonSet{PersonSet: set}}},
 	}
 	if email == "" {
-		p.Do = func() (*outcome, error) { return req.inviteByLink(p.Commands[0]) }
+		p.Do = req.inviteByLink(p.Commands[0])
 	}
 	err := req.view(func(tx *store.ReadTx) error {
 		old := presentPerson(tx, string(r.ID), name)
@@ -77,18 +77,21 @@ func (req *request) planInvitation(r *registry.Registrar) (*plan, error) {
 	return req.withEffects(set, p)
 }
 
-// inviteByLink makes the invitation and shows its link. It shows the link even if the invitation
-// still needs a second person's approval, since the link is not stored.
-func (req *request) inviteByLink(command *fsmpb.Command) (*outcome, error) {
+// inviteByLink gives the invitation a link, and returns the function for plan.Do that makes it. That
+// shows the link even if the invitation still needs a second person's approval, since the link is
+// not stored. The link of a preview is thrown away.
+func (req *request) inviteByLink(command *fsmpb.Command) func() (*outcome, error) {
 	set := command.GetPersonSet()
 	done := &outcome{Message: "Pass this link on to " + command.GetPersonSet().GetName()}
 	done.Secret, set.Invitation.LinkSha256 = registry.InvitationLink(req.server.cfg.BaseURL, registry.RegistrarID(set.GetRegistrar()), set.GetName(), rand.Text())
-	_, err := req.execute(command)
-	if number, waits := proposalFromError(err); waits {
-		done.Message = "This link works once a second person has approved proposal " + number
-		err = nil
+	return func() (*outcome, error) {
+		_, err := req.execute(command)
+		if number, waits := proposalFromError(err); waits {
+			done.Message = "This link works once a second person has approved proposal " + number
+			err = nil
+		}
+		return done, err
 	}
-	return done, err
 }
 
 func proveInvitation(req *request) (open *fsmpb.SessionOpen, err error) {

@@ -66,6 +66,8 @@ type ordering struct {
 	notes      []string
 	// listNotes are remarks about the file of names.
 	listNotes []string
+	// needsCode is set once a trial has ended at a transfer code.
+	needsCode bool
 	// next is the page to go to afterwards, if not the object's.
 	next string
 }
@@ -120,16 +122,6 @@ const stateRow = "State"
 func (i *orderItem) shows(what, before, after string) {
 	if before != after {
 		i.changes = append(i.changes, difference{Subject: what, Before: before, After: after})
-	}
-}
-
-// unless sets the item's problem if the object has one of the statuses, since the command would
-// then be refused.
-func (i *orderItem) unless(statuses ...registry.Status) {
-	for _, status := range statuses {
-		if i.statuses.Has(status) {
-			i.problem = "Not possible in this state: " + explainedStatuses([]string{string(status)})[0]
-		}
 	}
 }
 

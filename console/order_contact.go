@@ -32,7 +32,7 @@ func contactOrders() []order {
 		kind: kind, verb: "delete", title: "Delete a contact",
 		subtitle: "It can be deleted only when no name uses it.", action: "Delete", done: "Deleted", line: "delete",
 		compose: func(o *ordering, i *orderItem) error {
-			o.composeRemoval(i, &eppxml.ContactDelete{ID: i.name}, o.tx.ContactUsers(i.contact.ID, 1))
+			o.composeRemoval(i, &eppxml.ContactDelete{ID: i.name})
 			return nil
 		},
 	}}

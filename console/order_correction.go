@@ -38,7 +38,7 @@ type correction struct {
 	keepsCustomer bool
 }
 
-func (o *ordering) planCorrection(first *orderItem) (p *plan, err error) {
+func (o *ordering) planCorrection(first *orderItem) (_ *plan, err error) {
 	c := &correction{ordering: o, old: first.contact, items: []*orderItem{first}}
 	if first.problem != "" {
 		return o.planOf(c.items, orderCost{}), nil
@@ -46,13 +46,17 @@ func (o *ordering) planCorrection(first *orderItem) (p *plan, err error) {
 	c.wanted = o.enteredContact(c.old)
 	err = o.within(func() error {
 		c.keepsCustomer = o.tx.FeatureLevel() >= registry.LevelOneCustomer
-		if err := c.addOtherContacts(); err != nil {
-			return err
-		}
-		p = c.preview()
-		return nil
+		return c.addOtherContacts()
 	})
-	return p, err
+	if err != nil {
+		return nil, err
+	}
+	from := c.sender(nil)
+	from.IsCorrection = c.keepsCustomer
+	return o.triedPlan(from, c.items, func() (p *plan, err error) {
+		err = o.within(func() error { p = c.preview(); return nil })
+		return p, err
+	})
 }
 
 func (c *correction) addOtherContacts() error {
@@ -65,16 +69,12 @@ func (c *correction) addOtherContacts() error {
 		if !found || other.ROID == c.old.ROID || other.Sponsor != c.old.Sponsor {
 			continue
 		}
-		i := &orderItem{name: string(other.ID), contact: other, statuses: other.Statuses}
+		i := &orderItem{name: string(other.ID), contact: other}
 		i.body = &eppxml.ContactUpdate{ID: i.name, Chg: i.changeContact(person.Corrected(c.tx, other, c.old, c.wanted))}
 		if other.Kind == c.old.Kind && other.Identity == c.old.Identity {
 			if err := c.composeIdentity(i, "update", other); err != nil {
 				return err
 			}
-		}
-		i.unless(registry.StatusClientUpdateProhibited, registry.StatusServerUpdateProhibited)
-		if name, isLocked := c.tx.LockedUser(registry.ObjectLink{Kind: registry.KindContact, ID: other.ID.Key()}); isLocked {
-			i.problem = "The registry has locked " + string(name)
 		}
 		if len(i.changes) == 0 {
 			continue
@@ -89,6 +89,9 @@ func (c *correction) addOtherContacts() error {
 
 func (c *correction) preview() *plan {
 	p := &plan{Button: "Change the details", Reason: routineReason, Rows: c.items[0].rows(true), Do: c.send}
+	if len(possibleItems(c.items)) == 0 {
+		p.Button = ""
+	}
 	for _, i := range c.items[1:] {
 		r := i.rows(false)[0]
 		r.Subject = "Also the contact " + person.WithNames(c.tx, i.contact.ID)
@@ -205,7 +208,7 @@ func (c *correction) send() (*outcome, error) {
 	for place, i := range c.items {
 		result := cell{Text: "Changed.", Class: "st"}
 		if i.problem != "" {
-			result = cell{Text: "Not changed. " + i.problem + ".", Class: "st stop"}
+			result = cell{Text: "Not changed. " + i.problem, Class: "st stop"}
 		} else if place > 0 && !c.isTicked(i.name) {
 			result = cell{Text: "Left out.", Class: "soft"}
 		} else if err := c.sendItem(place); err != nil {

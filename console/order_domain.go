@@ -102,7 +102,6 @@ func composeRegistration(o *ordering, i *orderItem) error {
 // rows of its preview.
 func (o *ordering) composeCreate(i *orderItem, holder string, parts orders.Parts) {
 	parts[orders.Statuses] = nil // a create command cannot set statuses
-	o.foretell(i, parts[orders.Servers], holder)
 	o.noteNewHosts(i, parts[orders.Servers])
 	registration := &orders.Registration{
 		Name: i.name, Registrant: holder, Years: o.years, Parts: parts, Token: o.entry("token"), Phase: o.entry("phase"), IDNTable: o.entry("table"),
@@ -122,15 +121,11 @@ func (o *ordering) composeCreate(i *orderItem, holder string, parts orders.Parts
 	i.flags = slices.Concat(i.flags, flagEach("--registrant", []string{holder}), flagEach("--phase", o.values("phase")), flagEach("--token", o.values("token")))
 	i.shows("Paid until", "", o.paidUntil(i, o.now))
 	i.shows("Registrant", "", holder)
-	if holder == "" && i.tld.Policy.RegistrantRequired && i.tld.Policy.DataModel == registry.DataModelThick {
-		o.notes = []string{"It needs a registrant: name one under “Change the entries”."}
-	}
 	i.showParts(orders.Parts{}, parts)
 }
 
 func composeRenewal(o *ordering, i *orderItem) error {
 	expires := i.domain.ExpiresAt
-	i.unless(core.RenewalForbiddenBy(o.tx, i.domain))
 	if known := i.listed.ExpiresAt; !known.IsZero() && known.UTC().Format(time.DateOnly) != expires.UTC().Format(time.DateOnly) {
 		i.problem = "It is paid until " + o.zone.day(expires) + " by now"
 	}
@@ -145,7 +140,6 @@ func composeRenewal(o *ordering, i *orderItem) error {
 }
 
 func composeDeletion(o *ordering, i *orderItem) error {
-	i.unless(registry.StatusClientDeleteProhibited, registry.StatusServerDeleteProhibited, registry.StatusPendingDelete, registry.StatusPendingTransfer)
 	after := "Deleted; can be restored until " + o.zone.day(policy.AddDays(o.now, i.tld.Policy.RedemptionDays))
 	if slices.ContainsFunc(i.domain.Graces, func(g registry.Grace) bool { return g.Kind == registry.GraceAdd && g.EndsAt.After(o.now) }) {
 		after = "Free for anybody at once. The fee is refunded, up to your monthly limit of refunds"
@@ -247,13 +241,13 @@ func orderUnlock(req *request) (*change, error) {
 			if err != nil {
 				return nil, invalid("hours", "Choose for how long")
 			}
+			command := &fsmpb.Command{Body: &fsmpb.Command_DomainUnlock{DomainUnlock: &fsmpb.DomainUnlock{Name: string(name), Seconds: uint32(hours) * 3600}}}
 			return &plan{
 				Button: "Ask to lift the lock", Dangerous: true, Lines: []string{commandLine("domain", "unlock", string(name), "--for", fmt.Sprint(hours, "h"))},
-				Rows: []difference{{Subject: string(name), Before: "Under registry lock", After: "Open for " + counted(hours, "hour", "hours")}},
+				Rows:     []difference{{Subject: string(name), Before: "Under registry lock", After: "Open for " + counted(hours, "hour", "hours")}},
+				Commands: []*fsmpb.Command{command},
 				Do: func() (*outcome, error) {
-					result, err := req.execute(&fsmpb.Command{
-						Body: &fsmpb.Command_DomainUnlock{DomainUnlock: &fsmpb.DomainUnlock{Name: string(name), Seconds: uint32(hours) * 3600}},
-					})
+					result, err := req.execute(command)
 					done := &outcome{Message: "The lock is lifted.", Next: pathTo("domains", string(name))}
 					if registry.Code(result.GetCode()) == registry.CodeOKPending {
 						done.Message = "Not lifted yet: a colleague has to ask for the same."

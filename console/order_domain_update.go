@@ -10,7 +10,6 @@ import (
 	"cadastre/query/listing"
 	"cadastre/query/typed"
 	"cadastre/registry"
-	"cadastre/registry/policy"
 )
 
 func domainUpdateOrders() []order {
@@ -155,28 +154,10 @@ func (i *orderItem) showParts(have, want orders.Parts) (added, removed orders.Pa
 	return added, removed
 }
 
-// foretell checks in advance for the commonest reasons for a refusal, and records one as the item's
-// problem. Otherwise hosts would be created for a command that then fails.
-func (o *ordering) foretell(i *orderItem, servers []string, holder string) {
-	if err := policy.CheckNameServerCount(i.tld, len(servers)); err != nil {
-		i.problem = o.explain(err)
-	}
-	if holder != "" && o.newContact == nil && !o.tx.HasContact(registry.ContactID(holder)) {
-		i.problem = "There is no contact " + holder + ": create it first"
-	}
-}
-
 // composeUpdate gives the item the EPP update command that leaves the domain with the parts in want
 // and with holder as its registrant.
 func (o *ordering) composeUpdate(i *orderItem, want orders.Parts, holder string) {
 	added, removed := i.showParts(orders.PartsOf(i.domain), want)
-	i.unless(registry.StatusServerUpdateProhibited, registry.StatusPendingDelete)
-	if slices.Contains(want[orders.Statuses], string(registry.StatusClientUpdateProhibited)) {
-		i.unless(registry.StatusClientUpdateProhibited)
-	}
-	if len(added[orders.Servers])+len(removed[orders.Servers]) > 0 {
-		o.foretell(i, want[orders.Servers], holder)
-	}
 	o.noteNewHosts(i, added[orders.Servers])
 	i.addFlags(added, "--add-")
 	i.addFlags(removed, "--rem-")

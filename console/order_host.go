@@ -29,21 +29,16 @@ func hostOrders() []order {
 		kind: kind, verb: "delete", title: "Delete a host",
 		subtitle: "It can be deleted only when no name uses it.", action: "Delete", done: "Deleted", line: "delete",
 		compose: func(o *ordering, i *orderItem) error {
-			o.composeRemoval(i, &eppxml.HostDelete{Name: i.name}, o.tx.HostUsers(i.host.Name, 1))
+			o.composeRemoval(i, &eppxml.HostDelete{Name: i.name})
 			return nil
 		},
 	}}
 }
 
-// composeRemoval gives the item the command that deletes a host or a contact. If any domains use
-// the object, users holds at least one of them.
-func (o *ordering) composeRemoval(i *orderItem, body eppxml.Body, users []registry.DomainName) {
+// composeRemoval gives the item the command that deletes a host or a contact.
+func (o *ordering) composeRemoval(i *orderItem, body eppxml.Body) {
 	i.body, o.next = body, pathTo(o.kind.String()+"s")
 	i.shows(stateRow, "Exists as "+string(i.roid), "Deleted")
-	i.unless(registry.StatusClientDeleteProhibited, registry.StatusServerDeleteProhibited)
-	if len(users) > 0 {
-		i.problem = "A name still uses it: its page says which"
-	}
 }
 
 func (o *ordering) parseAddresses() ([]string, error) {
@@ -62,9 +57,6 @@ func composeNewHost(o *ordering, i *orderItem) error {
 	addresses, err := o.parseAddresses()
 	if i.tld == nil && len(addresses) > 0 {
 		return invalid("addresses", "Leave the addresses empty: "+i.name+" is outside this registry, so the DNS finds them elsewhere")
-	}
-	if i.host != nil {
-		i.problem = "You have this host already"
 	}
 	i.body, i.flags = &eppxml.HostCreate{Name: i.name, Addrs: orders.Addresses(addresses)}, flagEach("--ip", addresses)
 	i.shows("Host", "", i.name)

@@ -54,7 +54,7 @@ func (req *request) exchangeFrom(from *EPPSender, body eppxml.Body, extensions [
 	reason := cmp.Or(strings.Join(result.Reasons, "; "), result.Msg)
 	refusal := &registry.Error{Code: registry.CodeParameterPolicy, Reason: "Not done: " + reason}
 	if len(result.Values) > 0 {
-		refusal.Value = result.Values[0].Text
+		refusal.Field, refusal.Value = result.Values[0].Name, result.Values[0].Text
 	}
 	if result.Code == eppClosing {
 		refusal.Code = registry.CodeOutcomeUnknown
@@ -109,12 +109,14 @@ func (o *ordering) plan() (*plan, error) {
 	if p, err := o.planSale(items); p != nil || err != nil {
 		return p, err
 	}
-	var cost orderCost
-	err = o.within(func() error {
-		cost = o.costOf(possibleItems(items))
-		return nil
+	return o.triedPlan(o.sender(nil), items, func() (*plan, error) {
+		var cost orderCost
+		err := o.within(func() error {
+			cost = o.costOf(possibleItems(items))
+			return nil
+		})
+		return o.planOf(items, cost), err
 	})
-	return o.planOf(items, cost), err
 }
 
 // possibleItems returns the items that have no problem, and so can be sent.
@@ -233,7 +235,7 @@ func displayOrderName(name string) string { return objectCell(registry.KindDomai
 
 // planOf builds the preview of the prepared items.
 func (o *ordering) planOf(items []*orderItem, cost orderCost) *plan {
-	p, possible := &plan{Notes: append(o.listNotes, o.notes...), Dangerous: o.isDangerous}, possibleItems(items)
+	p, possible := &plan{Notes: slices.Concat(o.listNotes, o.notes), Dangerous: o.isDangerous}, possibleItems(items)
 	for _, i := range items {
 		p.Rows = append(p.Rows, i.rows(len(items) == 1)...)
 		p.Identity += i.identity

@@ -139,6 +139,7 @@ func (o *ordering) planRequests(items []*orderItem) (*plan, error) {
 	}
 	p.Do = func() (*outcome, error) { return o.sendPaymentRequests(p) }
 	if o.newContact != nil {
+		p.Try = func() error { return o.tryRequests(p.Commands) }
 		p.Do = func() (*outcome, error) {
 			return o.sendWithContact(func() (*outcome, error) { return o.sendPaymentRequests(p) })
 		}

@@ -55,9 +55,6 @@ func (o *ordering) composeTransfer(i *orderItem, op eppxml.TransferOp, code *epp
 }
 
 func composeTransferRequest(o *ordering, i *orderItem) error {
-	if i.roid != "" {
-		i.problem = "It is yours already"
-	}
 	o.composeTransfer(i, eppxml.TransferRequest, &eppxml.AuthInfo{Password: cmp.Or(i.listed.AuthInfo, o.value("code"))})
 	i.flags = []string{"--auth", "CODE"}
 	i.shows("Registrar", "Another", string(o.registrar.ID)+", unless the other rejects it")
@@ -102,7 +99,6 @@ func composeTransferCode(o *ordering, i *orderItem) error {
 	}
 	i.secret, i.body = orders.NewTransferCode(o.kind, i.name, tlds)
 	i.flags = []string{"--auth", "CODE"}
-	i.unless(registry.StatusClientUpdateProhibited, registry.StatusServerUpdateProhibited)
 	i.shows("Transfer code", "Any earlier one", "A new one, valid until "+o.zone.day(policy.AuthInfoExpiry(o.now, tlds...)))
 	return nil
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"cadastre/cluster/calls"
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/query/visible"
@@ -166,7 +165,7 @@ func (req *request) planRequestBooking(verb string) (*plan, error) {
 	}
 	amount := formatMoney(money.Of(book.GetAmountMinor()), r.Currency)
 	return &plan{
-		Button: "Book " + amount, Dangerous: true, Warnings: excessWarnings(r, money.Of(book.GetAmountMinor())),
+		Button: "Book " + amount, Dangerous: true, Warnings: excessWarnings(r, money.Of(book.GetAmountMinor())), Commands: []*fsmpb.Command{command},
 		Do: func() (*outcome, error) {
 			result, err := req.execute(command)
 			if number := result.GetWaitingPayment(); number != 0 {
@@ -179,5 +178,5 @@ func (req *request) planRequestBooking(verb string) (*plan, error) {
 		},
 		Rows:  []difference{{Subject: r.Reference + " for " + strings.Join(r.Names(), ", "), Before: r.Due + " due, with a balance of " + r.Balance, After: amount}},
 		Lines: []string{req.reasoned(append([]string{"billing", verb, r.Reference}, flags...)...)},
-	}, fsm.Lookup(command).Validate()
+	}, nil
 }

@@ -31,7 +31,7 @@ func (req *request) previewPlan(words planWords, action *fsmpb.PlanAction, names
 	}
 	counts := preview.Counts()
 	hasTicks := action.GetUndo() == nil && len(names) <= maxBulkNames
-	p := &plan{Dangerous: true, Total: "In all: " + plans.CountsText(counts, registry.PlanDraft) + "."}
+	p := &plan{Dangerous: true, Try: triedAlready, Total: "In all: " + plans.CountsText(counts, registry.PlanDraft) + "."}
 	if preview.Warning != "" {
 		p.Notes = append(p.Notes, req.zone.withReadableTimes(preview.Warning))
 	}

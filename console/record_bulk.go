@@ -151,7 +151,7 @@ func (action bulkAction) planAtLevel6(req *request, names []string) (*plan, erro
 		Notes: []string{registrarsAreNotified},
 	}
 	commands := map[string]*fsmpb.Command{}
-	p.Do = func() (*outcome, error) { return action.do(req, p.Rows, commands), nil }
+	action.sendsEach(req, p, commands)
 	return p, req.view(func(tx *store.ReadTx) error {
 		for _, name := range names {
 			d, found := tx.Domain(registry.DomainName(name))
@@ -173,6 +173,14 @@ func (action bulkAction) planAtLevel6(req *request, names []string) (*plan, erro
 		}
 		return nil
 	})
+}
+
+// sendsEach makes the plan try and execute a command of its own for each row, by the row's key.
+func (action bulkAction) sendsEach(req *request, p *plan, commands map[string]*fsmpb.Command) {
+	p.Try = func() error {
+		return req.tryRows(p, commands, func(count int) { p.Button = action.button(counted(count, "name", "names")) })
+	}
+	p.Do = func() (*outcome, error) { return action.do(req, p.Rows, commands), nil }
 }
 
 // do executes the commands of the ticked rows one by one. It continues after a name that is

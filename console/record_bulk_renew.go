@@ -19,7 +19,7 @@ func (action bulkAction) planRenewals(req *request) (*plan, error) {
 	}
 	p := &plan{Notes: []string{registrarsAreNotified}}
 	commands := map[string]*fsmpb.Command{}
-	p.Do = func() (*outcome, error) { return action.do(req, p.Rows, commands), nil }
+	action.sendsEach(req, p, commands)
 	var direct []string
 	err = req.view(func(tx *store.ReadTx) error {
 		for _, name := range names {

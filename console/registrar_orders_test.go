@@ -130,9 +130,10 @@ func TestStoryOrdersOfFilesObeyBalanceLimitsAndState(t *testing.T) {
 	set("--credit-limit", "0", "--deposit=-999965.00") // 25.00 are left
 	a.order("domain/create", "file", "one.example\nno name\n").is(422).has("line 2")
 	file := "\ufeffNote;Domain Name\r\nx;one.example\r\n;meadow.example\r\n;two.example\r\n;three.example\r\n;four.example\r\n;far.invalid\r\n"
-	a.order("domain/create", "file", file, "registrant", "holder-a").has("In use", "not accredited", "does not cover").
-		submit("Register 4 names for 40.00 EUR", "_tick", "one.example", "_tick", "three.example", "_tick", "four.example").
-		has("Registered 2 of 6 names", "two.example Left out", "three.example Done", "four.example Not done: the account")
+	a.order("domain/create", "file", file, "registrant", "holder-a").has("In use", "not accredited", "four.example The account").
+		submit("Register 2 names for 20.00 EUR", "_tick", "one.example").
+		has("Registered 1 of 6 names", "one.example Done", "two.example Left out", "four.example Left out. The account")
+	a.order("domain/create", "name", "three.example", "registrant", "holder-a").submit("Register").has("Registered three.example")
 
 	set("--deposit", "100.00", "--change-limit", "1")
 	listed := s.run(t, "domain", "list", "--registrar", "registrar-a", "--csv")
@@ -146,6 +147,7 @@ func TestStoryOrdersOfFilesObeyBalanceLimitsAndState(t *testing.T) {
 	s.run(t, "premium", "load", "--tld", "example", "-f", prices)
 	preview.submit("Register").is(409).has("50.00 EUR (gold)").submit("Register").has("Registered dear.example")
 
+	set("--change-limit", "0")
 	preview = a.order("domain/delete", "name", "dear.example")
 	set("--state", "suspended")
 	preview.submit("Delete").is(422).has("suspended")

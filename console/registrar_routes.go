@@ -7,6 +7,7 @@ import (
 
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
+	"cadastre/epp/orders"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -17,6 +18,9 @@ import (
 type EPPService interface {
 	// Exchange answers an EPP frame in the name of a registrar's person.
 	Exchange(ctx context.Context, from *EPPSender, frame []byte) []byte
+	// Try says what would become of the frames, and of the commands after them, and carries out none.
+	// The error says that the trial could not run.
+	Try(ctx context.Context, from *EPPSender, frames [][]byte, after ...*fsmpb.Command) ([]orders.Verdict, error)
 	// Message returns the sentence and the frame of a message in a queue.
 	Message(tx *store.ReadTx, m *registry.PollMessage) (text string, frame []byte, err error)
 	// Activity asks all nodes for their records of a registrar's recent activity.

@@ -224,7 +224,9 @@ func (req *request) planRegistrarChange(r *registry.Registrar) (*plan, error) {
 
 // withNewPassword returns a function for plan.Do. The function generates an EPP password, stores
 // its hash in *hash, which is a field of the command, executes the command and shows the password.
+// Until then the command has a stand-in for its trial, since a real hash takes long to make.
 func (req *request) withNewPassword(command *fsmpb.Command, hash *string, next string) func() (*outcome, error) {
+	*hash = argon2id.Decoy()
 	return func() (*outcome, error) {
 		done := &outcome{Message: "Done. Give this EPP password to the registrar", Secret: rand.Text()[:eppPasswordChars], Next: next}
 		*hash = argon2id.New(done.Secret)
@@ -240,7 +242,7 @@ func registrarPassword(req *request, r *registry.Registrar) (*change, error) {
 			update := &fsmpb.RegistrarUpdate{PasswordHash: new("")}
 			p := registrarPlan(r, update, "Replace the password", "",
 				[]difference{{Subject: "EPP password", Before: "The present one", After: "A random one, shown once"}}, "--password")
-			p.Dangerous, p.Do, p.Commands = true, req.withNewPassword(p.Commands[0], update.PasswordHash, ""), nil
+			p.Dangerous, p.Do = true, req.withNewPassword(p.Commands[0], update.PasswordHash, "")
 			return p, nil
 		},
 	}, nil
@@ -292,13 +294,14 @@ func registrarCreation(req *request) (*change, error) {
 			Testing: kinds[kind].Value == "testing", House: kinds[kind].Value == "house",
 		}
 		command, next := &fsmpb.Command{Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: create}}, pathTo("registrars", create.GetId(), "onboarding")
-		p := &plan{Button: "Add " + create.GetName(), Do: req.withNewPassword(command, &create.PasswordHash, next)}
-		p.Dangerous = create.GetHouse()
+		p := &plan{Button: "Add " + create.GetName(), Commands: []*fsmpb.Command{command}, Dangerous: create.GetHouse()}
 		if create.GetHouse() {
 			p.Do = func() (*outcome, error) {
 				_, err := req.execute(command)
 				return &outcome{Message: "Staff with the role support can now register names, under Orders.", Next: next}, err
 			}
+		} else {
+			p.Do = req.withNewPassword(command, &create.PasswordHash, next)
 		}
 		arguments := []string{"registrar", "create", create.GetId()}
 		for i, f := range c.Fields[:len(c.Fields)-1] {
@@ -319,8 +322,7 @@ func registrarCreation(req *request) (*change, error) {
 			arguments = append(arguments, "--"+kinds[kind].Value)
 		}
 		p.Lines = []string{commandLine(arguments...)}
-		_, err = registry.ParseRegistrarID(create.GetId())
-		return p, err
+		return p, nil
 	}
 	return c, cmp.Or(errTLDs, errKinds)
 }

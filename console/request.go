@@ -5,7 +5,6 @@ import (
 	"io"
 	"mime"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
@@ -69,14 +68,19 @@ func (req *request) value(name string) string {
 // typedValue returns a field as it was typed, without the spaces and invisible marks around it.
 func (req *request) typedValue(name string) string {
 	if all := req.values(name); len(all) > 0 {
-		return typed.Trim(strings.ReplaceAll(all[0], "\r\n", "\n"))
+		return strings.ReplaceAll(all[0], "\r\n", "\n")
 	}
 	return ""
 }
 
-// values returns all values of a field that are not empty.
-func (req *request) values(name string) []string {
-	return slices.DeleteFunc(slices.Clone(req.r.Form[name]), func(value string) bool { return value == "" })
+// values returns all values of a field that are not empty, without space around them.
+func (req *request) values(name string) (all []string) {
+	for _, value := range req.r.Form[name] {
+		if value = typed.Trim(value); value != "" {
+			all = append(all, value)
+		}
+	}
+	return all
 }
 
 // namedValues returns the values for a URL parameter, or a single empty value if there are none.

@@ -99,6 +99,11 @@ func shutOutStaff(req *request) (*change, error) {
 		Notes: []string{"The tokens, invitations and transfer codes that " + person.Name + " has made end too."},
 		Lines: []string{req.reasoned("operator", "revoke", person.Name)},
 		Do:    func() (*outcome, error) { return req.shutOut(person) },
+		Try: func() error {
+			revocation := &clusterpb.RevokeOperatorRequest{Name: person.Name, Reason: standInReason}
+			_, err := req.admin.DryRunCall(req.ctx, &clusterpb.DryRunCallRequest{Call: &clusterpb.DryRunCallRequest_RevokeOperator{RevokeOperator: revocation}})
+			return err
+		},
 	}
 	if len(person.Roles) > 0 {
 		p.Lines = append(p.Lines, personLine("remove", person, nil)...)

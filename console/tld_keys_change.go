@@ -37,7 +37,7 @@ func (req *request) planRoll(tld string, keys []registry.ZoneKey) (*plan, error)
 		return nil, invalid("algorithm", "Choose one of the algorithms")
 	}
 	in := &clusterpb.KeyRollRequest{Tld: tld, Algorithm: uint32(algorithm), Emergency: req.value("emergency") != "", DryRun: true}
-	p := &plan{Button: "Start the rollover", Dangerous: true, UrgentUnder: registry.ApproveKeys, Template: "roll plan"}
+	p := &plan{Button: "Start the rollover", Dangerous: true, UrgentUnder: registry.ApproveKeys, Template: "roll plan", Try: triedAlready}
 	line := append([]string{"key", "roll", tld}, req.asFlags("algorithm")...)
 	if req.value("role") == "ksk" {
 		in.Role = uint32(registry.KeyKSK)

@@ -207,14 +207,15 @@ func (req *request) planToken(t *registry.AllocationToken, currency string, regi
 	if t.UnlocksReserved {
 		line = append(line, "--unlocks-reserved")
 	}
-	return &plan{Button: "Create the allocation token", Lines: []string{req.reasoned(line...)}, Rows: []difference{
+	secret := rand.Text() // that of a preview is thrown away
+	sum := sha256.Sum256([]byte(secret))
+	create.TokenSha256 = sum[:]
+	command := &fsmpb.Command{Body: &fsmpb.Command_AllocationTokenCreate{AllocationTokenCreate: create}}
+	return &plan{Button: "Create the allocation token", Commands: []*fsmpb.Command{command}, Lines: []string{req.reasoned(line...)}, Rows: []difference{
 		{Subject: "For", After: what}, {Subject: "Registrar", After: registrar.labelOf(string(t.Registrar))}, {Subject: "Gives", After: tokenGives(t, currency)},
 		{Subject: "Valid", After: "From " + cmp.Or(req.zone.minute(t.ValidFrom), "now") + " until " + cmp.Or(req.zone.minute(t.ValidUntil), lasts)},
 	}, Do: func() (*outcome, error) {
-		secret := rand.Text()
-		sum := sha256.Sum256([]byte(secret))
-		create.TokenSha256 = sum[:]
-		_, err := req.execute(&fsmpb.Command{Body: &fsmpb.Command_AllocationTokenCreate{AllocationTokenCreate: create}})
+		_, err := req.execute(command)
 		return &outcome{Message: "The token is made, and listed as " + policy.TokenID(sum[:]), Secret: secret}, err
 	}}
 }

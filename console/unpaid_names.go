@@ -112,6 +112,13 @@ func (req *request) planUnpaidRelease() (*plan, error) {
 	p.Button = "Release " + counted(len(names), "name", "names")
 	p.Warnings = []string{"A holder whose payment turns up later has lost the name for good."}
 	p.Commands = []*fsmpb.Command{command}
+	p.Try = func() error {
+		singly := map[string]*fsmpb.Command{}
+		for _, name := range names {
+			singly[name] = &fsmpb.Command{Body: &fsmpb.Command_BillingRelease{BillingRelease: &fsmpb.BillingRelease{Names: []string{name}}}}
+		}
+		return req.tryRows(p, singly, func(count int) { p.Button = "Release " + counted(count, "name", "names") })
+	}
 	p.Lines = []string{req.reasoned(append([]string{"billing", "release"}, names...)...)}
 	return p, err
 }

@@ -9,6 +9,7 @@ import (
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/mail"
 	"cadastre/query/events"
 	"cadastre/query/visible"
 	"cadastre/registry"
@@ -193,17 +194,29 @@ func (req *request) planWebhook(old *registry.Webhook) (*plan, *clusterpb.SetWeb
 	if len(next.Types) > 0 {
 		flags = append(flags, "--type", strings.Join(next.Types, ","))
 	}
-	if !strings.HasPrefix(next.URL, "https://") {
-		return nil, nil, nil, invalid("url", "The address must begin with https://")
-	}
 	return p, set, flags, events.CheckTypes(next.Types, events.Types())
 }
 
-func (req *request) setWebhook(set *clusterpb.SetWebhookRequest, message string) func() (*outcome, error) {
-	return func() (*outcome, error) {
+// setsWebhook completes a plan that makes the call. The command to try has a stand-in for the secret,
+// which the call makes.
+func (req *request) setsWebhook(p *plan, set *clusterpb.SetWebhookRequest, message string) (*plan, error) {
+	tried := &fsmpb.WebhookSet{Name: set.GetName(), Registrar: set.GetRegistrarId(), Create: set.GetCreate(), Url: set.Url, Types: set.GetTypes(), Off: set.Off}
+	if set.GetCreate() || set.GetNewSecret() {
+		tried.Salt = make([]byte, registry.WebhookSaltBytes)
+	}
+	p.Commands = []*fsmpb.Command{{Body: &fsmpb.Command_WebhookSet{WebhookSet: tried}}}
+	p.Do = func() (*outcome, error) {
 		response, err := req.admin.SetWebhook(req.ctx, set)
 		return &outcome{Message: message, Secret: response.GetSecret(), Next: webhooksPath(req.webhookOwner(), set.GetName(), "log")}, err
 	}
+	if set.GetAfter() == "" {
+		return p, nil
+	}
+	return p, req.view(func(tx *store.ReadTx) error {
+		place, err := events.PlaceOf(tx, set.GetAfter())
+		tried.After = mail.EventPlaceToProto(place)
+		return invalidEntry("after", err)
+	})
 }
 
 func addWebhook(req *request) (*change, error) {
@@ -218,9 +231,8 @@ func addWebhook(req *request) (*change, error) {
 				return nil, err
 			}
 			set.Create = true
-			p.Button, p.Lines, p.Do = "Add the webhook", req.webhookLine("add", w.Name,
-				flags...), req.setWebhook(set, "The webhook is added. Give this secret to the receiver")
-			return p, nil
+			p.Button, p.Lines = "Add the webhook", req.webhookLine("add", w.Name, flags...)
+			return req.setsWebhook(p, set, "The webhook is added. Give this secret to the receiver")
 		},
 	}, nil
 }
@@ -251,28 +263,26 @@ func changeWebhook(req *request, w *registry.Webhook) *change {
 		if len(set.GetTypes().GetTypes()) == 0 {
 			flags = append(flags, "--all-types")
 		}
-		p.Button, p.Do = "Change the webhook", req.setWebhook(set, "The webhook is changed.")
+		p.Button = "Change the webhook"
 		p.Lines = req.webhookLine("set", w.Name, slices.Concat(flags, req.asFlags("after"), []string{"--" + is})...)
-		return p, nil
+		return req.setsWebhook(p, set, "The webhook is changed.")
 	}}
 }
 
 func replaceWebhookSecret(req *request, w *registry.Webhook) *change {
 	return &change{Head: head{Title: "Replace the secret of " + w.Name}, Plan: func() (*plan, error) {
-		return &plan{
+		return req.setsWebhook(&plan{
 			Button: "Replace the secret", Dangerous: true, NoReason: true, Lines: req.webhookLine("set", w.Name, "--new-secret"),
 			Rows:  []difference{{Subject: "Secret", After: "A new one, shown once"}},
 			Notes: []string{"For 24 hours, requests are signed with both the old and the new secret."},
-			Do:    req.setWebhook(&clusterpb.SetWebhookRequest{Name: w.Name, RegistrarId: string(w.Registrar), NewSecret: true}, "Give this secret to the receiver"),
-		}, nil
+		}, &clusterpb.SetWebhookRequest{Name: w.Name, RegistrarId: string(w.Registrar), NewSecret: true}, "Give this secret to the receiver")
 	}}
 }
 
 func testWebhook(req *request, w *registry.Webhook) *change {
+	command := &fsmpb.Command{Body: &fsmpb.Command_WebhookTest{WebhookTest: &fsmpb.WebhookName{Name: w.Name, Registrar: string(w.Registrar)}}}
 	do := func() (*outcome, error) {
-		if _, err := req.execute(&fsmpb.Command{
-			Body: &fsmpb.Command_WebhookTest{WebhookTest: &fsmpb.WebhookName{Name: w.Name, Registrar: string(w.Registrar)}},
-		}); err != nil {
+		if _, err := req.execute(command); err != nil {
 			return nil, err
 		}
 		done := &outcome{Message: "The test event is ordered. Its result will appear in this log."}
@@ -293,7 +303,8 @@ func testWebhook(req *request, w *registry.Webhook) *change {
 	}
 	return &change{Head: head{Title: "Send a test event to " + w.Name}, Plan: func() (*plan, error) {
 		return &plan{
-			Button: "Send the test event", NoReason: true, Rows: []difference{{Subject: events.TestType, After: w.URL}}, Lines: req.webhookLine("test", w.Name), Do: do,
+			Button: "Send the test event", NoReason: true, Rows: []difference{{Subject: events.TestType, After: w.URL}}, Lines: req.webhookLine("test", w.Name),
+			Commands: []*fsmpb.Command{command}, Do: do,
 		}, nil
 	}}
 }
@@ -303,10 +314,8 @@ func removeWebhook(req *request, w *registry.Webhook) *change {
 		return &plan{
 			Button: "Remove the webhook", NoReason: true,
 			Rows: []difference{{Subject: "Webhook " + w.Name, Before: w.URL, After: "Removed"}}, Lines: req.webhookLine("remove", w.Name),
-			Do: func() (*outcome, error) {
-				_, err := req.execute(&fsmpb.Command{Body: &fsmpb.Command_WebhookRemove{WebhookRemove: &fsmpb.WebhookName{Name: w.Name, Registrar: string(w.Registrar)}}})
-				return &outcome{Message: "The webhook is removed.", Next: webhooksPath(w.Registrar)}, err
-			},
+			Commands: []*fsmpb.Command{{Body: &fsmpb.Command_WebhookRemove{WebhookRemove: &fsmpb.WebhookName{Name: w.Name, Registrar: string(w.Registrar)}}}},
+			Done:     "The webhook is removed.", Next: webhooksPath(w.Registrar),
 		}, nil
 	}}
 }

@@ -15,7 +15,7 @@ func TestRegistrarSetsUpAWebhook(t *testing.T) {
 	const list = "/registrars/registrar-a/webhooks"
 	tech := s.as(t, "tech-a")
 	form := tech.get(list).follow("Add a webhook")
-	form.submit("Show what changes", "name", "shop", "url", "http://hooks.invalid/").has("must begin with https://")
+	form.submit("Show what changes", "name", "shop", "url", "http://hooks.invalid/").refusesAt("url").has("only HTTPS is allowed")
 	form.submit("Show what changes", "name", "shop", "url", receiver.URL, "type", "application.*").submit("Add the webhook").has("Shown only this once", "whsec_")
 	tech.get(list).follow("shop").lacks("whsec_").follow("Send a test event").submit("Send the test event").has("The test failed", "webhook.test", "loopback")
 	tech.get(list).follow("shop").follow("Change").submit("Show what changes", "switch", "off").submit("Change the webhook").has("switched off")

@@ -125,6 +125,9 @@ func (c *call) verdict(a *commandResult, failed error) (orders.Verdict, error) {
 	refused := registry.Error{Code: registry.CodeParameterPolicy, Field: told.Value.Name, Value: told.Value.Text}
 	if rule, isRule := errors.AsType[*registry.Error](failed); isRule {
 		refused = *rule
+		if rule.Value != told.Value.Text {
+			refused.Value = "" // a trial tells no more than the answer would
+		}
 	}
 	refused.Reason = cmp.Or(told.Reason, message(a.code))
 	return orders.Verdict{Refusal: &refused}, nil

@@ -9,6 +9,7 @@ import (
 	"cadastre/cluster/identity"
 	"cadastre/console"
 	"cadastre/epp"
+	"cadastre/epp/orders"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -55,10 +56,18 @@ func (n *node) openEPPService() (err error) {
 type consoleEPPService struct{ n *node }
 
 func (d consoleEPPService) Exchange(ctx context.Context, from *console.EPPSender, frame []byte) []byte {
-	return d.n.desk.Exchange(ctx, &epp.Person{
+	return d.n.desk.Exchange(ctx, personOfSender(from), frame)
+}
+
+func (d consoleEPPService) Try(ctx context.Context, from *console.EPPSender, frames [][]byte, after ...*fsmpb.Command) ([]orders.Verdict, error) {
+	return d.n.desk.Try(ctx, personOfSender(from), frames, after...)
+}
+
+func personOfSender(from *console.EPPSender) *epp.Person {
+	return &epp.Person{
 		Registrar: from.Registrar, Name: from.Name, Staff: from.Staff, Reason: from.Reason,
 		Request: from.Request, Seen: from.Seen, IsCorrection: from.IsCorrection,
-	}, frame)
+	}
 }
 
 func (d consoleEPPService) Message(tx *store.ReadTx, m *registry.PollMessage) (string, []byte, error) {

@@ -90,7 +90,11 @@ func RowOf(tx *store.ReadTx, tried *core.Tried) *clusterpb.PlanRow {
 			continue
 		}
 		from, _ := domainValue(tried.Before, part)
-		if to, _ := domainValue(after, part); from != to {
+		to, _ := domainValue(after, part)
+		if part == "registrant" && from != to && to != "" && !tx.HasContact(after.Registrant) {
+			to = "a copy" // the id of a copy is made from its place in the log, which no trial knows
+		}
+		if from != to {
 			row.Changes = append(row.Changes, changeOf(part, from, to))
 		}
 	}

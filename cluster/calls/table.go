@@ -26,8 +26,8 @@ var rows = map[string]Row{
 		within: bothByHandler("the command is judged where it is applied"),
 	},
 	clusterpb.Admin_DryRun_FullMethodName: {
-		staff: viewer, scoped: true, InParts: true,
-		within: within{tlds: byHandler("each command is tried with the caller's rights")},
+		staff: viewer, scoped: true, registrar: registry.RegistrarRoles(), InParts: true,
+		within: bothByHandler("each command is tried with the caller's rights"),
 	},
 	clusterpb.Admin_HouseOrder_FullMethodName: {
 		staff: viewer, scoped: true,
