@@ -53,7 +53,7 @@ func TestStoryBankStatement(t *testing.T) {
 	byHand := func(more ...string) *page {
 		return finance.get("/registrars/registrar-b/deposit").submit(showChanges, append([]string{"amount", "1000", "booked-on", "2027-03-08"}, more...)...)
 	}
-	refusal := regexp.MustCompile(`--differs-from (\d+)`).FindStringSubmatch(byHand().has("is in the books already").Text)
+	refusal := regexp.MustCompile(`with (\d+) under “`).FindStringSubmatch(byHand().has("is in the books already").Text)
 	byHand("differs-from", refusal[1]).submit("Book", "reason", "a third one").has("Booked")
 	s.run(t, "registrar", "set", "registrar-b", "--deposit", "1000.00", "--differs-from", refusal[1])
 	finance.get("/billing/payments").has("There is no such payment")

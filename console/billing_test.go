@@ -98,7 +98,7 @@ func TestStoryBillingOfTwoCurrenciesAndARestoreInTheConsole(t *testing.T) {
 	keeper := s.as(t, "keeper")
 	keeper.get("/mail").has("Nothing is sent at the moment")
 	keeper.get("/registrars/registrar-a").has("Repeat lost changes by")
-	keeper.get("/restore").has("cadastre outbox resume").follow("Periods").has("Periods stand still from 2027-04-01").
+	keeper.get("/restore").has("cadastre outbox resume").follow("Periods").has("Periods stand still from 1 Apr 2027").
 		follow("End or extend the hold").submit(showChanges, "in_hours", "0").
 		submit("Resume periods", "reason", "all are done").has("No restore holds the periods")
 }

@@ -36,9 +36,19 @@ func TestStoryFiguresAreThoseInForce(t *testing.T) {
 		}
 		b.click("Register 1 name")
 		b.has("Registered 1 of 3 names")
+
+		b.open("/do/domain/renew?preview=1&name=one.example&name=meadow.example")
+		evaluate[bool](b, `document.querySelector("[data-tick-all]").click(), true`)
+		b.has("Nothing is ticked")
+		b.click("Change the entries")
+		b.has(showChanges)
 	})
 	t.Run("transfer", func(t *testing.T) {
 		s.as(t, "manager-b").order("domain/transfer", "name", "meadow.example").has("Paid until 16 Mar 2028 16 Mar 2029")
+	})
+	t.Run("application", func(t *testing.T) {
+		s.applyForShop(t)
+		a.order("domain/create", "name", "wish.test", "phase", "landrush", "registrant", "holder-a").has("Apply for wish.test for 10.00 EUR", "the registry decides")
 	})
 	t.Run("restore", func(t *testing.T) {
 		s.run(t, "clock", "set", "2028-03-13T09:00:00Z") // three days before both names expire

@@ -51,7 +51,7 @@ func (o *ordering) sendMany(items []*orderItem) (*outcome, error) {
 	done := 0
 	hasStopped := false
 	for place, i := range items {
-		result := cell{Text: "Left out. " + i.problem, Class: "soft"}
+		result := cell{Text: "Left out. " + i.problem, Class: "soft", IsMessage: true}
 		switch {
 		case i.problem != "" || !o.isTicked(i.name):
 		case hasStopped:

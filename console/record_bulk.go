@@ -191,7 +191,7 @@ func (action bulkAction) do(req *request, rows []difference, commands map[string
 	waiting := 0
 	isBroken := false
 	for _, r := range rows {
-		result := cell{Text: cmp.Or(r.Problem, "Left out"), Class: "soft"}
+		result := cell{Text: cmp.Or(r.Problem, "Left out"), Class: "soft", IsMessage: true}
 		if command := commands[r.Key]; command != nil && req.isTicked(r.Key) && !isBroken {
 			_, err := req.execute(command)
 			switch number, waits := proposalFromError(err); {

@@ -56,7 +56,7 @@ func messageText(tz timeZone, m *visible.Message, text string) string {
 		return "The balance fell to " + formatMoney(money.Of(b.BalanceMinor), b.Currency) +
 			", below the warning level of " + formatAmount(money.Of(b.ThresholdMinor), b.Currency)
 	}
-	words := strings.Split(text, " ")
+	words := strings.Split(citation.ReplaceAllString(text, ""), " ")
 	for i, word := range words {
 		instant := strings.TrimRight(word, ".,;")
 		if at, err := time.Parse(time.RFC3339, instant); err == nil {

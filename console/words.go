@@ -101,7 +101,8 @@ func (z timeZone) inPlainWords(text string) plainMessage {
 			m.Text, text = strings.TrimSuffix(m.Text, " "), rest
 			continue
 		}
-		m.Text, text = m.Text+leadToPlace(lead, hasColon, m.Text == "")+m.placeOf(line), after
+		place := leadToPlace(lead, hasColon, m.Text == "") + m.placeOf(line)
+		m.Text, text = m.Text+strings.Replace(place, "with the page", "on the page", 1), after
 	}
 	m.addText(text)
 	return m
