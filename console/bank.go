@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"cadastre/cluster/calls"
-	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/query/visible"
@@ -70,7 +69,8 @@ func paymentRow(tx *store.ReadTx, p *invoice.BankPayment, mayDecide bool) row {
 	key := fmt.Sprint(p.Number)
 	r := row{Cursor: key, Cells: []cell{
 		{Text: key}, {Text: longDay(p.Day), Value: p.Day, Class: "nw"}, priceCell(p.Value(), p.Currency), {Text: p.Currency},
-		{Text: upperFirst(withRegistrarName(tx, *p).Outcome()), Value: upperFirst(p.Outcome())}, {Text: p.Payer}, {Text: p.Text}, {Text: p.Reference, Class: "m"}, {},
+		{Text: outcomeText(tx, *p, (*invoice.BankPayment).Outcome), Value: upperFirst(p.Outcome())},
+		{Text: p.Payer}, {Text: p.Text}, {Text: p.Reference, Class: "m"}, {},
 	}}
 	if mayDecide {
 		r.Cells[len(r.Cells)-1].Links = paymentActions(p)
@@ -137,7 +137,7 @@ func paymentText(p *invoice.BankPayment) string {
 }
 
 func decisionDifference(tx *store.ReadTx, v *visible.View, p *invoice.BankPayment, registrar string) difference {
-	d := difference{Subject: paymentText(p), Before: upperFirst(withRegistrarName(tx, *p).Outcome()), After: "Dismissed"}
+	d := difference{Subject: paymentText(p), Before: outcomeText(tx, *p, (*invoice.BankPayment).Outcome), After: "Dismissed"}
 	payee := sponsorName(tx, registry.RegistrarID(registrar))
 	if registrar != "" {
 		d.After = "Booked to " + payee
@@ -264,7 +264,7 @@ func (req *request) planDecisions(verb, registrar string) (*plan, error) {
 			case registrar != "" && len(payment.Proposed) > 0:
 				d.Problem = "It quotes several customers: choose Divide in the list"
 			case differsFrom != 0 && req.value("differs") == "":
-				d.Problem = "It may be booked already, as " + billing.LedgerRowsText(payment.SimilarRows)
+				d.Problem = "It may be booked already, as " + similarText(tx, payment.SimilarRows)
 			default:
 				p.Commands = append(p.Commands, payment.Decision(registrar, differsFrom))
 				p.Lines = append(p.Lines, req.reasoned(line...))

@@ -1,9 +1,13 @@
 package console
 
 import (
+	"cmp"
+	"fmt"
+	"strings"
 	"unicode/utf8"
 
 	"cadastre/admin/bankfile"
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/textfile"
 	"cadastre/query/invoice"
@@ -86,7 +90,7 @@ func (req *request) planStatement(t *bankTable) (*plan, error) {
 func importDifferences(tx *store.ReadTx, v *visible.View, planned *invoice.ImportPlan) (rows []difference) {
 	paid := map[string]money.Amount{} // by earlier rows
 	for _, p := range planned.Payments {
-		d := difference{Subject: paymentText(&p), After: upperFirst(withRegistrarName(tx, p).Planned())}
+		d := difference{Subject: paymentText(&p), After: outcomeText(tx, p, (*invoice.BankPayment).Planned)}
 		isBooked := p.Number == 0 && p.State == string(store.BankBooked) && p.Rest == ""
 		if b, found := v.Bill(p.Request); found && isBooked {
 			d.After += ": " + coverText(p.Value(), b.Due.Minus(paid[p.Request]).AtLeastZero(), p.Currency)
@@ -108,8 +112,21 @@ func coverText(paid, due money.Amount, currency string) string {
 	}
 }
 
-// withRegistrarName returns a copy of the payment whose sentences name its registrar. It is only for display.
-func withRegistrarName(tx *store.ReadTx, p invoice.BankPayment) *invoice.BankPayment {
+// outcomeText says what becomes of a payment. Unlike the command line, it names the registrar, and
+// describes the entries of which the payment may be a duplicate.
+func outcomeText(tx *store.ReadTx, p invoice.BankPayment, say func(*invoice.BankPayment) string) string {
 	p.Registrar = sponsorName(tx, registry.RegistrarID(p.Registrar))
-	return &p
+	return upperFirst(strings.Replace(say(&p), billing.LedgerRowsText(p.SimilarRows), similarText(tx, p.SimilarRows), 1))
+}
+
+// similarText returns "the 24.20 EUR booked on 5 Jan 2027 (entry 12)" for rows of the ledger.
+func similarText(tx *store.ReadTx, numbers []uint64) string {
+	var parts []string
+	for _, number := range numbers {
+		if row, found := tx.LedgerRow(number); found {
+			day := cmp.Or(row.BookedOn, tx.Calendar().Day(row.At)).Format(dayLayout)
+			parts = append(parts, fmt.Sprintf("the %s booked on %s (entry %d)", formatMoney(row.Amount, row.Currency), day, number))
+		}
+	}
+	return strings.Join(parts, " or ")
 }

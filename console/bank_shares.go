@@ -157,13 +157,35 @@ func unassignPayment(req *request) (*change, error) {
 				return &plan{Notes: []string{"Nothing is booked that could be taken back."}}, nil
 			}
 			line := append([]string{"billing", "unassign", fmt.Sprint(p.Number)}, strings.Fields(from)...)
-			done := append([]string{"The payment waits again."}, p.DebtsWithout(from)...)
-			return &plan{
-				Button: "Take it back", Done: strings.Join(done, " "), Dangerous: true, Rows: rows,
+			debts, remedies := p.DebtsAndRemedies(from)
+			planned := &plan{
+				Button: "Take it back", Done: strings.Join(append([]string{"The payment waits again."}, debts...), " "), Dangerous: true, Rows: rows,
 				Commands: []*fsmpb.Command{p.TakingBack(from)}, Lines: []string{req.reasoned(line...)},
-			}, nil
+			}
+			if len(remedies) > 0 {
+				planned.Notes = []string{"The next page leads to the credit note."}
+				planned.Do = func() (*outcome, error) {
+					_, err := req.execute(planned.Commands[0])
+					return &outcome{Message: "The payment waits again", Results: req.remedyTable(debts, remedies)}, err
+				}
+			}
+			return planned, nil
 		}
 	})
+}
+
+// remedyTable lists the debts that taking a payment back has left, with links to their credit notes.
+func (req *request) remedyTable(debts []string, remedies []invoice.Remedy) *table {
+	t := &table{Label: "To do", Columns: []column{{Label: "What"}, {Label: "Next step"}}}
+	for _, sentence := range debts {
+		t.Rows = append(t.Rows, row{Cells: []cell{{Text: sentence}, {}}})
+	}
+	for _, r := range remedies {
+		form := withQuery(pathTo("registrars", string(req.house), "book"),
+			"kind", "credit", "invoice", r.Invoice, "amount", r.Net, "text", invoice.MistakeReason, "preview", "1")
+		t.Rows = append(t.Rows, row{Cells: []cell{{Text: r.Sentence + "."}, linkCell(req.allowedLink("Credit note for "+r.Invoice, form))}})
+	}
+	return t
 }
 
 func takingBackDifferences(p *invoice.BankPayment, from string) (rows []difference) {
@@ -173,8 +195,12 @@ func takingBackDifferences(p *invoice.BankPayment, from string) (rows []differen
 			rows = append(rows, difference{Subject: share.Label(), Before: before, After: "The money waits again"})
 		}
 	}
-	for _, sentence := range p.DebtsWithout(from) {
+	debts, remedies := p.DebtsAndRemedies(from)
+	for _, sentence := range debts {
 		rows = append(rows, difference{Subject: "Debt", After: sentence})
+	}
+	for _, r := range remedies {
+		rows = append(rows, difference{Subject: r.Invoice, After: r.Sentence + "."})
 	}
 	return rows
 }

@@ -123,7 +123,8 @@ func TestStoryClerkAssignsWrongly(t *testing.T) {
 	if named == nil {
 		t.Fatal("the preview names no credit note")
 	}
-	finance.get("/billing/unassign?key=1").has(named[0]).submit("Take it back", "reason", "wrong name").has(named[0])
+	finance.get("/billing/unassign?key=1").has("a credit note cancels 12.10 EUR").lacks("billing credit").submit("Take it back", "reason", "wrong name").
+		has("a debt of 12.10 EUR").follow("Credit note for").has("Issue a credit note for 12.10 EUR")
 	wantMatch(t, s.run(t, "billing", "assign", "1", references["baker"], "--dry-run"), "with a debt of 12.10 EUR")
 	wantMatch(t, s.run(t, append(strings.Fields(named[1]), "--reason", "error")...), "the balance is 0.00 EUR")
 

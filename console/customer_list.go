@@ -73,7 +73,7 @@ func listCustomers(req *request) (*list, error) {
 	}
 	return l, req.readVisible(func(v *visible.View) error {
 		if !v.SeesCustomers() {
-			l.Head.Subtitle = "Those who buy from the registry itself, the newest first. Their names need the role support or finance, and a cluster that can record the look."
+			l.Head.Subtitle = "Those who buy from the registry itself, the newest first. Their names need the role support or finance."
 		}
 		return nil
 	})

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"cadastre/query/history"
 	"cadastre/query/search"
@@ -154,7 +155,12 @@ func (o *ordering) hasEntered(fields []field) bool {
 func (o *ordering) holderFields() []field {
 	customer := o.newCustomerFields()
 	for n := range customer {
-		customer[n].Required = false
+		if f := &customer[n]; f.Required {
+			f.Required, f.Hint = false, strings.TrimSpace("Required for a new customer. "+f.Hint)
+		}
+		if f := &customer[n]; f.Name == "email" && o.isStaff() {
+			f.Hint += " For somebody without one, enter a mailbox of your desk, and pass the mail on."
+		}
 	}
 	return slices.Concat(o.knownHolderFields(), customer, []field{newContactIDField()})
 }

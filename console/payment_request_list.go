@@ -121,6 +121,9 @@ func (req *request) addTransfer(v *visible.View, notes *requestNotes, r *invoice
 
 // downloadRequest answers with the same file that the customer gets by mail.
 func downloadRequest(req *request) error {
+	if req.value("reference") == "" {
+		return req.redirect(paymentRequestsPath)
+	}
 	return req.sendDocument(".pdf", func(v *visible.View) (*invoice.InvoiceDocument, error) { return v.BillDocument(req.value("reference")) })
 }
 

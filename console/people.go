@@ -177,7 +177,7 @@ func setPerson(req *request) (*change, error) {
 	}
 	isAnyKind := isNew && req.isStaff()
 	if isAnyKind {
-		c.Fields = append(c.Fields, field{Name: "registrar", Label: "Registrar", Hint: "Its id. Empty for staff, whose name is the one in their certificate."})
+		c.Fields = append(c.Fields, field{Name: "registrar", Label: "Works for", Hint: "The name of a member of staff is the one in their certificate."})
 	}
 	c.Fields = append(c.Fields, personFields(old, isAnyKind)...)
 	c.Plan = func() (*plan, error) {
@@ -193,7 +193,8 @@ func setPerson(req *request) (*change, error) {
 		}
 		return req.personPlan(old, next, nil)
 	}
-	return c, nil
+	_, err = req.withRegistrarChoice(c.Fields, "registrar", "The registry")
+	return c, err
 }
 
 func (req *request) requireNewPerson(p *registry.Person) error {

@@ -40,6 +40,7 @@ var jargon = strings.NewReplacer(
 	"authorisation information", "transfer code", " (authInfo)", "",
 	"is not one of ISO 3166-1, in upper case", "is not known: it is two capital letters, such as NL or GB",
 	" a ROID", " a registry ID", " ROID", " registry ID",
+	"ledger row", "entry",
 	"Want ", "Give ", ": want ", ": give ",
 )
 

@@ -146,9 +146,29 @@ func purchasesOf(tx *store.ReadTx, reference string, since time.Time) []Purchase
 	return append(newer, older...)
 }
 
-// creditNotesFor returns a sentence with the command of each credit note that it takes to cancel the debts.
-// Several shares may leave debts on one request.
-func creditNotesFor(debts []ShareDebt, currency string) (sentences []string) {
+// MistakeReason is the reason of a Remedy.
+const MistakeReason = "Payment assigned in error"
+
+// Remedy is a credit note that cancels a debt which staff have caused by a wrong assignment.
+type Remedy struct {
+	Request, Invoice, Currency string
+	// Net is the amount of the credit note, or "" for all that is left of the invoice.
+	Net string
+	// Sentence says when it is right and what it cancels. It has no full stop.
+	Sentence string
+}
+
+func (r *Remedy) command() string {
+	command := fmt.Sprintf("cadastre billing credit %s --invoice %s", r.Request, shellword.Quote(r.Invoice))
+	if r.Net != "" {
+		command += fmt.Sprintf(" --amount %s --currency %s", r.Net, r.Currency)
+	}
+	return command + " --reason " + shellword.Quote(MistakeReason)
+}
+
+// creditNotesFor returns the credit notes that it takes to cancel the debts. Several shares may
+// leave debts on one request.
+func creditNotesFor(debts []ShareDebt, currency string) (remedies []Remedy) {
 	owed := map[string]money.Amount{}
 	for _, debt := range debts {
 		owed[debt.Request] = owed[debt.Request].Plus(writtenAmount(debt.Amount, currency))
@@ -163,17 +183,17 @@ func creditNotesFor(debts []ShareDebt, currency string) (sentences []string) {
 			net := writtenAmount(p.Net, currency)
 			tax := writtenAmount(p.Tax, currency)
 			cancelled := money.Min(left, net.Plus(tax))
-			command := fmt.Sprintf("cadastre billing credit %s --invoice %s", debt.Request, shellword.Quote(p.Invoice))
+			r := Remedy{Request: debt.Request, Invoice: p.Invoice, Currency: currency}
 			if cancelled.Less(net.Plus(tax)) {
-				command += fmt.Sprintf(" --amount %s --currency %s", netCovering(left, net, tax, currency).Format(currency), currency)
+				r.Net = netCovering(left, net, tax, currency).Format(currency)
 			}
-			sentences = append(sentences,
-				fmt.Sprintf("If the customer did not order %s, this credit note cancels %s of the debt: %s --reason 'Payment assigned in error'",
-					strings.Join(p.Names, ", "), cancelled.FormatWithCurrency(currency), command))
+			r.Sentence = fmt.Sprintf("If the customer did not order %s, a credit note cancels %s of the debt",
+				strings.Join(p.Names, ", "), cancelled.FormatWithCurrency(currency))
+			remedies = append(remedies, r)
 			left = left.Minus(cancelled)
 		}
 	}
-	return sentences
+	return remedies
 }
 
 // netCovering returns the least part of an invoice's net amount that covers a debt with its tax.

@@ -148,7 +148,16 @@ func (p *BankPayment) TakingBack(payer string) *fsmpb.Command {
 }
 
 // DebtsWithout says in sentences who is in debt after TakingBack, and which credit notes cancel that.
-func (p *BankPayment) DebtsWithout(payer string) (sentences []string) {
+func (p *BankPayment) DebtsWithout(payer string) []string {
+	sentences, remedies := p.DebtsAndRemedies(payer)
+	for _, r := range remedies {
+		sentences = append(sentences, r.Sentence+": "+r.command())
+	}
+	return sentences
+}
+
+// DebtsAndRemedies is DebtsWithout with the credit notes as data, in place of command lines.
+func (p *BankPayment) DebtsAndRemedies(payer string) (sentences []string, remedies []Remedy) {
 	var owners []string
 	left := map[string]money.Amount{}
 	debts := map[string][]ShareDebt{}
@@ -173,8 +182,8 @@ func (p *BankPayment) DebtsWithout(payer string) (sentences []string) {
 		if left[owner].IsNegative() {
 			debt := left[owner].Neg().FormatWithCurrency(p.Currency)
 			sentences = append(sentences, owner+" keeps what the money has bought, and is left with a debt of "+debt+".")
-			sentences = append(sentences, creditNotesFor(debts[owner], p.Currency)...)
+			remedies = append(remedies, creditNotesFor(debts[owner], p.Currency)...)
 		}
 	}
-	return sentences
+	return sentences, remedies
 }

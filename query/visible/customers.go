@@ -118,7 +118,8 @@ func (v *View) BillDocument(reference string) (*invoice.InvoiceDocument, error) 
 	}
 	if !v.seesNames() {
 		return nil, &registry.Error{
-			Code: registry.CodeAuthorization, Reason: "the request has the customer's address, which needs the support or the finance role, and a cluster that can record the look",
+			Code:   registry.CodeAuthorization,
+			Reason: "the request has the customer's address, which needs the support or the finance role, and a cluster that can record the look",
 		}
 	}
 	p, _ := v.tx.PaymentRequest(reference) // Bill has found it
