@@ -60,7 +60,8 @@ func (f *finder) findInBooks() {
 // findReferences finds the case, report, request or application whose reference is the text.
 func (f *finder) findReferences() {
 	v := f.visibleIn(f.tx)
-	for _, id := range slices.Compact([]string{f.text, strings.ToUpper(f.text)}) {
+	typed := strings.TrimSuffix(f.value("q"), "*") // a reference may look like a web address
+	for _, id := range slices.Compact([]string{typed, strings.ToUpper(typed)}) {
 		if c, found := v.Case(id); found {
 			f.addOther(registry.KindCase, c.ID, "", caseMeasures(f.zone, c))
 		}

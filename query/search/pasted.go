@@ -1,8 +1,9 @@
 package search
 
 import (
-	"net/url"
 	"strings"
+
+	"cadastre/query/typed"
 )
 
 // Pasted returns what is to be searched of a text that was copied from a browser or a mail: the host
@@ -14,13 +15,11 @@ func Pasted(text string) string {
 		}
 	}
 	text = strings.TrimPrefix(strings.TrimSpace(text), "mailto:")
-	if address, err := url.Parse(text); err == nil && address.Hostname() != "" {
-		return address.Hostname()
+	if _, err := typed.Name(text); err != nil || !strings.ContainsAny(text, "/:?#[") {
+		return text
 	}
-	// Browsers leave out the scheme. A file number such as 12.3/2027 has no letter in its last label.
-	host, _, hasPath := strings.Cut(text, "/")
-	dot := strings.LastIndexByte(host, '.')
-	if hasPath && dot > 0 && !strings.ContainsAny(host, " @") && strings.Trim(host[dot+1:], "0123456789") != "" {
+	// A file number such as 12.3/2027 has no letter after its last dot.
+	if host := typed.HostIn(text); strings.Trim(host[strings.LastIndexByte(host, '.')+1:], "0123456789") != "" || strings.Contains(text, "://") {
 		return host
 	}
 	return text

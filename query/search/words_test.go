@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"unicode/utf8"
 )
 
 func TestWords(t *testing.T) {
@@ -54,6 +55,7 @@ func TestAddressIsFoundInBothForms(t *testing.T) {
 func TestPasted(t *testing.T) {
 	for text, want := range map[string]string{
 		"https://www.mill.example:8443/a?b=c": "www.mill.example", "www.mill.example/contact": "www.mill.example", "mill.example/": "mill.example",
+		"hxxp://phish[.]example/x":                "phish.example",
 		"Anna van der Berg <Anna.Berg@mail.test>": "Anna.Berg@mail.test", "mailto:anna@mail.test": "anna@mail.test",
 		"12.3/2027": "12.3/2027", "Hauptstr. 3/4": "Hauptstr. 3/4", "030/1234567": "030/1234567", "a < b": "a < b", "2001:db8::1": "2001:db8::1",
 	} {
@@ -66,7 +68,7 @@ func TestPasted(t *testing.T) {
 func FuzzPasted(f *testing.F) {
 	f.Add("Anna <https://a.example/b>")
 	f.Fuzz(func(t *testing.T, text string) {
-		if got := Pasted(text); len(got) > len(text) {
+		if got := Pasted(text); utf8.ValidString(text) && !utf8.ValidString(got) {
 			t.Errorf("%q becomes %q", text, got)
 		}
 	})

@@ -86,7 +86,7 @@ func rules() []rule {
 		{"query/typed", with(types, "registry/policy/document", "query/texts", "zone"), "what people type is read alike in every front end, and never in Apply"},
 		{"query/listing", with(state, "query/disclose", "query/typed"), "a list is the same in every service and on the command line"},
 		{"query/history", with(machine, "query/disclose"), "the past reads the same on the command line and in the console"},
-		{"query/search", with(machine, "query/disclose", "query/listing", "query/history"), "a search finds the same, and records the same, in the console, the API and the command line"},
+		{"query/search", with(machine, "query/disclose", "query/listing", "query/history", "query/typed"), "a search finds the same, and records the same, in the console, the API and the command line"},
 		{"query/visible", with(machine, "query/history", "query/invoice", "query/namestate"), "what a person may see is decided once, below the front ends"},
 		{"query/events", with(machine, "query/history", "zone"), "the feed is made from the state alone, so that every node gives the same"},
 		{"query/export", with(state, "query/disclose", "query/events", "query/ledger", "zone"), "a node and a backup give the same tables"},
