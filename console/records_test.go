@@ -23,7 +23,7 @@ func (s *site) delegate(t testing.TB, names ...string) {
 
 func TestSearchOpensWhatItHits(t *testing.T) {
 	c := sample(t).as(t, "support")
-	roid := regexp.MustCompile(`ROID (\S+)`).FindStringSubmatch(c.get("/domains/meadow.example").Text)[1]
+	roid := regexp.MustCompile(`Registry ID (\S+)`).FindStringSubmatch(c.get("/domains/meadow.example").Text)[1]
 	for typed, want := range map[string]string{
 		"Meadow.Example.": "/domains/meadow.example", "https://www.meadow.example/shop": "/domains/meadow.example", strings.ToLower(roid): "/domains/meadow.example",
 		"www.meadow.example/contact": "/domains/meadow.example", "meadow.example/": "/domains/meadow.example", "ns1.secret-b.test": "/hosts/ns1.secret-b.test",
@@ -44,7 +44,7 @@ func TestSearchOpensWhatItHits(t *testing.T) {
 
 func TestRecordsOfOthersAreNotThere(t *testing.T) {
 	s := sample(t)
-	roid := regexp.MustCompile(`ROID (\S+)`).FindStringSubmatch(s.as(t, "support").get("/domains/secret-b.test").Text)[1]
+	roid := regexp.MustCompile(`Registry ID (\S+)`).FindStringSubmatch(s.as(t, "support").get("/domains/secret-b.test").Text)[1]
 	for _, person := range []string{"tech-a", "scoped"} {
 		c := s.as(t, person)
 		if theirs, nobodys := c.get("/domains/secret-b.test").is(404), c.get("/domains/unheard.test"); theirs.Text != nobodys.Text {
