@@ -1,10 +1,26 @@
 package console
 
+import (
+	"path"
+	"reflect"
+	"runtime"
+)
+
 // Route is what the sweeps know of a route.
 type Route struct {
 	Path                      string
 	IsPublic, HasGet, HasPost bool
 	IsList, IsChange          bool
+}
+
+// FunctionOfForm returns the name of the function that describes the form at a route, if there is one.
+func FunctionOfForm(pattern string) string {
+	for _, r := range routes() {
+		if r.Path == pattern && r.Change != nil {
+			return path.Ext(runtime.FuncForPC(reflect.ValueOf(r.Change).Pointer()).Name())[1:]
+		}
+	}
+	return ""
 }
 
 // Routes lists all of them.

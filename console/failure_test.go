@@ -39,6 +39,7 @@ func TestStoryNodesFail(t *testing.T) {
 	}
 	s.as(t, "support").get(s.origin(1, devcluster.PortConsoleCert)+"/login/certificate").has(noLeader, "Overview")
 	b.open("/people/set?name=patient&role=viewer&preview=1")
+	b.has("This is untried")
 	b.enter("Why", "typed at night")
 	b.has(noLeader, "Not done: the cluster has no leader")
 	b.shoot("no-leader")

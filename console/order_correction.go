@@ -51,12 +51,15 @@ func (o *ordering) planCorrection(first *orderItem) (_ *plan, err error) {
 	if err != nil {
 		return nil, err
 	}
-	from := c.sender(nil)
-	from.IsCorrection = c.keepsCustomer
-	return o.triedPlan(from, c.items, func() (p *plan, err error) {
-		err = o.within(func() error { p = c.preview(); return nil })
-		return p, err
+	return c.plan()
+}
+
+func (c *correction) plan() (p *plan, err error) {
+	err = c.within(func() error {
+		p = c.preview()
+		return nil
 	})
+	return p, err
 }
 
 func (c *correction) addOtherContacts() error {
@@ -89,6 +92,9 @@ func (c *correction) addOtherContacts() error {
 
 func (c *correction) preview() *plan {
 	p := &plan{Button: "Change the details", Reason: routineReason, Rows: c.items[0].rows(true), Do: c.send}
+	from := c.sender(nil)
+	from.IsCorrection = c.keepsCustomer
+	p.Try = c.trialOf(p, from, c.items, c.plan)
 	if len(possibleItems(c.items)) == 0 {
 		p.Button = ""
 	}

@@ -109,14 +109,16 @@ func (o *ordering) plan() (*plan, error) {
 	if p, err := o.planSale(items); p != nil || err != nil {
 		return p, err
 	}
-	return o.triedPlan(o.sender(nil), items, func() (*plan, error) {
-		var cost orderCost
-		err := o.within(func() error {
-			cost = o.costOf(possibleItems(items))
-			return nil
-		})
-		return o.planOf(items, cost), err
+	return o.planWithCost(items)
+}
+
+func (o *ordering) planWithCost(items []*orderItem) (*plan, error) {
+	var cost orderCost
+	err := o.within(func() error {
+		cost = o.costOf(possibleItems(items))
+		return nil
 	})
+	return o.planOf(items, cost), err
 }
 
 // possibleItems returns the items that have no problem, and so can be sent.
@@ -262,6 +264,7 @@ func (o *ordering) planOf(items []*orderItem, cost orderCost) *plan {
 		p.Lines = append(p.Lines, commandLine(slices.Concat([]string{program}, strings.Fields(o.line), []string{o.kind.String(), i.name}, i.flags)...))
 	}
 	p.Button = o.action + " " + counted(len(possible), "name", "names")
+	p.Try = o.trialOf(p, o.sender(nil), items, func() (*plan, error) { return o.planWithCost(items) })
 	p.Do = func() (*outcome, error) { return o.sendMany(items) }
 	if len(items) == 1 {
 		p.Button, p.Do = o.action+" "+displayOrderName(items[0].name), func() (*outcome, error) { return o.sendOne(items[0]) }

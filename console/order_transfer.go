@@ -55,6 +55,9 @@ func (o *ordering) composeTransfer(i *orderItem, op eppxml.TransferOp, code *epp
 }
 
 func composeTransferRequest(o *ordering, i *orderItem) error {
+	if i.roid != "" {
+		i.problem = "It is yours already"
+	}
 	o.composeTransfer(i, eppxml.TransferRequest, &eppxml.AuthInfo{Password: cmp.Or(i.listed.AuthInfo, o.value("code"))})
 	i.flags = []string{"--auth", "CODE"}
 	i.shows("Registrar", "Another", string(o.registrar.ID)+", unless the other rejects it")

@@ -73,28 +73,26 @@ func (o *ordering) tryItems(from *EPPSender, items []*orderItem) error {
 	return nil
 }
 
-// triedPlan returns the preview of the items, which leaves out those that its trial refuses.
-func (o *ordering) triedPlan(from *EPPSender, items []*orderItem, preview func() (*plan, error)) (*plan, error) {
-	p, err := preview()
-	if err != nil {
-		return nil, err
-	}
-	p.Try = func() error {
+// trialOf returns the function for the Try of an order's plan. If the trial refuses some items, it
+// replaces the plan by a new preview, whose button and sums leave them out.
+func (o *ordering) trialOf(p *plan, from *EPPSender, items []*orderItem, preview func() (*plan, error)) func() error {
+	return func() error {
 		before := len(possibleItems(items))
-		if err := o.tryItems(from, items); err != nil || (len(possibleItems(items)) == before && !o.needsCode) {
+		if err := o.tryItems(from, items); err != nil {
 			return err
 		}
-		tried, err := preview()
-		if err == nil {
-			tried.Try = triedAlready
-			if o.needsCode {
-				tried.Notes = append(tried.Notes, "The transfer code, and whether a lock or a waiting period forbids the transfer, are checked when you confirm.")
+		if len(possibleItems(items)) < before {
+			next, err := preview()
+			if err != nil {
+				return err
 			}
-			*p = *tried
+			*p = *next
 		}
-		return err
+		if o.needsCode {
+			p.Notes = append(p.Notes, "The transfer code, and whether a lock or a waiting period forbids the transfer, are checked when you confirm.")
+		}
+		return nil
 	}
-	return p, nil
 }
 
 // tryRequests tries the payment requests for a registrant who is created first.

@@ -222,12 +222,13 @@ func (req *request) planRegistrarChange(r *registry.Registrar) (*plan, error) {
 	return p, nil
 }
 
-// withNewPassword returns a function for plan.Do. The function generates an EPP password, stores
-// its hash in *hash, which is a field of the command, executes the command and shows the password.
-// Until then the command has a stand-in for its trial, since a real hash takes long to make.
-func (req *request) withNewPassword(command *fsmpb.Command, hash *string, next string) func() (*outcome, error) {
+// setsNewPassword makes the plan generate an EPP password, store its hash in *hash, which is a field
+// of the command, execute the command and show the password. The command is tried with a stand-in,
+// since a real hash takes long to make.
+func (req *request) setsNewPassword(p *plan, command *fsmpb.Command, hash *string, next string) {
 	*hash = argon2id.Decoy()
-	return func() (*outcome, error) {
+	p.Commands = []*fsmpb.Command{command}
+	p.Do = func() (*outcome, error) {
 		done := &outcome{Message: "Done. Give this EPP password to the registrar", Secret: rand.Text()[:eppPasswordChars], Next: next}
 		*hash = argon2id.New(done.Secret)
 		_, err := req.execute(command)
@@ -242,7 +243,8 @@ func registrarPassword(req *request, r *registry.Registrar) (*change, error) {
 			update := &fsmpb.RegistrarUpdate{PasswordHash: new("")}
 			p := registrarPlan(r, update, "Replace the password", "",
 				[]difference{{Subject: "EPP password", Before: "The present one", After: "A random one, shown once"}}, "--password")
-			p.Dangerous, p.Do = true, req.withNewPassword(p.Commands[0], update.PasswordHash, "")
+			p.Dangerous = true
+			req.setsNewPassword(p, p.Commands[0], update.PasswordHash, "")
 			return p, nil
 		},
 	}, nil
@@ -301,7 +303,7 @@ func registrarCreation(req *request) (*change, error) {
 				return &outcome{Message: "Staff with the role support can now register names, under Orders.", Next: next}, err
 			}
 		} else {
-			p.Do = req.withNewPassword(command, &create.PasswordHash, next)
+			req.setsNewPassword(p, command, &create.PasswordHash, next)
 		}
 		arguments := []string{"registrar", "create", create.GetId()}
 		for i, f := range c.Fields[:len(c.Fields)-1] {

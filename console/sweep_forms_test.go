@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -43,8 +44,7 @@ func typedValues() map[string][]string {
 
 // entriesFor returns values for the fields above a preview. The later the attempt, the more of them
 // are picked carelessly. The name differs in each, since forms take names of different kinds.
-func entriesFor(p *page, random *rand.Rand, attempt int) (pairs []string) {
-	known := typedValues()
+func entriesFor(p *page, known map[string][]string, random *rand.Rand, attempt int) (pairs []string) {
 	for n := range p.root.Descendants() {
 		name, kind := attribute(n, "name"), attribute(n, "type")
 		if name == "" || kind == "hidden" || kind == "file" || !isInChange(n) {
@@ -53,7 +53,7 @@ func entriesFor(p *page, random *rand.Rand, attempt int) (pairs []string) {
 		isEmpty, isRequired := attribute(n, "value") == "" && n.FirstChild == nil, hasAttribute(n, "aria-required")
 		isCareless := random.IntN(2*attemptsAtForm) < attempt
 		switch values := known[name]; {
-		case n.Data == "select" && isCareless:
+		case n.Data == "select" && (isCareless || isRequired && attempt%2 == 0):
 			if options := elements(n, "option"); len(options) > 0 {
 				pairs = append(pairs, name, attribute(options[random.IntN(len(options))], "value"))
 			}
@@ -64,7 +64,7 @@ func entriesFor(p *page, random *rand.Rand, attempt int) (pairs []string) {
 			pairs = append(pairs, name, values[attempt%len(values)])
 		case len(values) > 0 && isCareless:
 			pairs = append(pairs, name, values[random.IntN(len(values))]+strings.Repeat(" ", random.IntN(2)))
-		case len(values) > 0 && isEmpty && (isRequired || name == "names" || random.IntN(2) == 0):
+		case len(values) > 0 && isEmpty && (isRequired || name == "names" || name == "request" || random.IntN(2) == 0):
 			pairs = append(pairs, name, values[0])
 		case isEmpty && isRequired:
 			pairs = append(pairs, name, "Some words")
@@ -95,12 +95,12 @@ func (p *page) buttonNamed(name string) *html.Node {
 }
 
 // previewWith fills in the form and returns its preview, with the values that it has typed.
-func (p *page) previewWith(random *rand.Rand, attempt int) (*page, []string) {
+func (p *page) previewWith(known map[string][]string, random *rand.Rand, attempt int) (*page, []string) {
 	button := p.buttonNamed("")
 	if button == nil {
 		return p, nil
 	}
-	entries := entriesFor(p, random, attempt)
+	entries := entriesFor(p, known, random, attempt)
 	return p.press(button, entries...), entries
 }
 
@@ -116,31 +116,70 @@ func (p *page) confirmation(turn int) *page {
 }
 
 // TestStoryEveryFormKeepsItsPromise fills in every form with right and wrong values. Whatever a
-// preview then offers has been tried, and its confirmation carries it out after an unrelated change.
+// preview then offers, its confirmation carries out, also after an unrelated change.
 func TestStoryEveryFormKeepsItsPromise(t *testing.T) {
 	t.Parallel()
-	const seed = 1
 	s := furnished(t)
 	s.epp(t, "registrar-a", "create", "domain", "plain.example", "--registrant", "holder-a", "--ns", "ns1.hoster.invalid")
 	s.epp(t, "registrar-a", "create", "host", "ns1.unused.invalid")
 	s.epp(t, "registrar-a", "create", "contact", "unused", "--name", "Una Used", "--city", "Ghent", "--cc", "BE", "--email", "una@mail.invalid")
-	forms := formsOf(t, s)
+	sweep(t, s, formsOf(t, s), typedValues())
+}
+
+// TestStoryFormsOfTheDeskKeepTheirPromise does the same for the forms that need direct customers.
+func TestStoryFormsOfTheDeskKeepTheirPromise(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, 1)
+	s.run(t, "registrar", "create", "house", "--house", "--tld", "example")
+	s.billCustomers(t)
+	var references []string
+	for _, id := range []string{"baker", "florist", "garage"} {
+		s.run(t, "house", "create", "contact", id, "--name", id, "--city", "Bern", "--cc", "CH", "--email", id+"@mail.test")
+		s.run(t, "house", "create", "domain", id+".example", "--registrant", id)
+		references = append(references, regexp.MustCompile(`RF\d{18}`).FindString(s.run(t, "billing", "request", id+".example")))
+	}
+	table := "date,amount,currency,text\n2027-03-10,9.00,EUR,one\n2027-03-10,30.00,EUR,two\n2027-03-10,7.00,EUR,three\n"
+	s.run(t, "billing", "import", fileWith(t, "bank.csv", table), "--opening", "0", "--closing", "46.00")
+	known := typedValues()
+	known["name"] = []string{"fresh.example", "baker.example", "florist.example", "second.example", "meadow.example", "www.baker.example"}
+	known["names"], known["registrant"] = known["name"][1:], []string{"baker", "holder-a", "nobody"}
+	known["request"] = append(references, "garage.example", "nobody.example")
+	known["from"], known["into"] = []string{"3", "1", "9"}, []string{"2", "1"}
+	known["shares"] = []string{references[0] + " = 2.00", references[1] + " = 500", "nobody.example = 1"}
+	var forms []view
+	operator := s.as(t, "operator")
+	for _, address := range []string{
+		"/billing/requests/pay", "/billing/requests/repay", "/billing/requests/waive", "/billing/divide?key=3", "/billing/assign?key=1",
+		"/billing/assign?key=2", "/billing/unassign?key=2", "/billing/dismiss?key=3", "/billing/requests/cancel", "/billing/requests/new",
+		"/do/domain/new?person=Eva&city=Bern&cc=CH&email=eva@mail.test", "/do/domain/create", "/do/domain/renew", "/do/contact/update?name=baker",
+		"/do/domain/give?name=garage.example&person=Eva&city=Bern&cc=CH&email=eva@mail.test", "/billing/customer/join", "/do/domain/delete",
+		"/domains/transfer?names=meadow.example&to=house",
+	} {
+		p := operator.get(address)
+		forms = append(forms, view{"operator", p.URL.Path, p})
+	}
+	sweep(t, s, forms, known)
+}
+
+// sweep fills in each form several times, and confirms what its previews offer.
+func sweep(t *testing.T, s *site, forms []view, known map[string][]string) {
+	const seed = 1
 	random := rand.New(rand.NewPCG(seed, 0))
 	bystander := s.as(t, "manager-b")
 	offered := map[string]bool{}
 	turn := 0
-	// The first round changes nothing, and what takes something away comes last, so that most forms
-	// find their objects.
-	for _, round := range []string{"look", "add", "take away"} {
+	// What takes something away comes last, so that most forms find their objects.
+	for _, isHarmful := range []bool{false, true} {
 		for _, form := range forms {
 			opened := form.client.get(form.URL.RequestURI())
 			for attempt := range attemptsAtForm {
-				preview, entries := opened.previewWith(random, attempt)
-				if preview.buttonNamed("_do") == nil {
+				preview, entries := opened.previewWith(known, random, attempt)
+				isOffered := preview.buttonNamed("_do") != nil
+				offered[form.route] = offered[form.route] || isOffered
+				if !isOffered {
 					continue
 				}
-				offered[form.route] = true
-				if round == "look" || strings.Contains(preview.Body, `class="form harmful"`) != (round == "take away") || isLeftUnconfirmed(form) {
+				if strings.Contains(preview.Body, `class="form harmful"`) != isHarmful || isLeftUnconfirmed(form) {
 					break
 				}
 				turn++
@@ -155,15 +194,10 @@ func TestStoryEveryFormKeepsItsPromise(t *testing.T) {
 			}
 		}
 	}
-	var never []string
-	for _, r := range console.Routes() {
-		if r.IsChange && !offered[r.Path] {
-			never = append(never, r.Path)
-		}
-	}
-	t.Logf("%d confirmations of %d forms. No preview of these had a button: %s", turn, len(offered), never)
+	never := slices.DeleteFunc(slices.Sorted(maps.Keys(offered)), func(route string) bool { return offered[route] })
+	t.Logf("%d confirmations. Of %d forms, these never had a button: %s", turn, len(offered), never)
 	if len(never) > len(offered)/2 {
-		t.Errorf("only %d forms have come to a button; give typedValues what these need: %s", len(offered), never)
+		t.Error("most forms were refused every time: give them values that are right")
 	}
 }
 
@@ -174,7 +208,7 @@ func formsOf(t *testing.T, s *site) (forms []view) {
 	for _, r := range console.Routes() {
 		isChange[r.Path] = r.IsChange
 	}
-	for _, v := range everyPage(t, s) {
+	for _, v := range crawlAll(t, s) {
 		key := v.route + " " + v.person
 		if _, found := first[key]; !found && isChange[v.route] && !strings.Contains(v.URL.RequestURI(), "-b") {
 			first[key] = v

@@ -122,9 +122,14 @@ func crawl(t *testing.T, c *client, person string, from ...string) (views []view
 	return views
 }
 
+// crawlAll returns what staff and a registrar's manager come to.
+func crawlAll(t *testing.T, s *site) []view {
+	return slices.Concat(crawl(t, s.as(t, "operator"), "operator", unlinked(t, s)...), crawl(t, s.as(t, "manager-a"), "manager-a", "/test/afresh"))
+}
+
 // everyPage returns views of all routes, and fails if it comes to none of one.
 func everyPage(t *testing.T, s *site) []view {
-	views := slices.Concat(crawl(t, s.as(t, "operator"), "operator", unlinked(t, s)...), crawl(t, s.as(t, "manager-a"), "manager-a", "/test/afresh"))
+	views := crawlAll(t, s)
 	for _, r := range console.Routes() {
 		if r.HasGet && !r.IsPublic && !slices.ContainsFunc(views, func(v view) bool { return v.route == r.Path }) {
 			t.Errorf("no link leads to %s: furnish the site with what it shows, or name it in unlinked", r.Path)

@@ -2,9 +2,13 @@ package console_test
 
 import (
 	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
 	"net/http"
 	"net/url"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -44,12 +48,54 @@ func (p *page) checkTried() {
 	}
 }
 
-func TestFormsWithoutTrialAreRoutes(t *testing.T) {
-	for path := range formsWithoutTrial() {
-		if !slices.ContainsFunc(console.Routes(), func(r console.Route) bool { return r.Path == path && r.IsChange }) {
-			t.Errorf("%s is no form with a preview", path)
+// TestEveryFormHasATrialOrAReason reads the source, because some forms offer their button only in a
+// rare state. A plan without Do executes its Commands, and those are always tried.
+func TestEveryFormHasATrialOrAReason(t *testing.T) {
+	untried := functionsWithUntriedPlans(t)
+	for route := range formsWithoutTrial() {
+		function := console.FunctionOfForm(route)
+		if !untried[function] {
+			t.Errorf("%s has a trial, or no form: take it out of formsWithoutTrial", route)
+		}
+		delete(untried, function)
+	}
+	for function := range untried {
+		t.Errorf("%s gives a plan Do, but neither Commands nor Try: add one, or list its route in formsWithoutTrial", function)
+	}
+}
+
+func functionsWithUntriedPlans(t *testing.T) map[string]bool {
+	paths, err := filepath.Glob("*.go")
+	must(t, err)
+	untried := map[string]bool{}
+	for _, path := range slices.DeleteFunc(paths, func(path string) bool { return strings.HasSuffix(path, "_test.go") }) {
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
+		must(t, err)
+		for _, declaration := range file.Decls {
+			function, isFunction := declaration.(*ast.FuncDecl)
+			if set := fieldsSetIn(declaration); isFunction && set["Do"] && !set["Commands"] && !set["Try"] {
+				untried[function.Name.Name] = true
+			}
 		}
 	}
+	return untried
+}
+
+func fieldsSetIn(code ast.Node) map[string]bool {
+	set := map[string]bool{}
+	for n := range ast.Preorder(code) {
+		switch n := n.(type) {
+		case *ast.KeyValueExpr:
+			set[fmt.Sprint(n.Key)] = true
+		case *ast.AssignStmt:
+			for _, target := range n.Lhs {
+				if field, isField := target.(*ast.SelectorExpr); isField {
+					set[field.Sel.Name] = true
+				}
+			}
+		}
+	}
+	return set
 }
 
 // refusesAt fails unless the page offers no confirmation, and marks just this field.
@@ -125,6 +171,7 @@ func BenchmarkPreview(b *testing.B) {
 		all = append(all, fmt.Sprintf("name-%d.example", i))
 	}
 	names := strings.Join(all, "\n")
+	free := strings.ReplaceAll(names, "name-", "new-")
 	manager.order("domain/create", "name", names, "registrant", "holder-a").submit("Register").has("Registered 1,000 of")
 	for _, c := range []struct {
 		name  string
@@ -135,7 +182,7 @@ func BenchmarkPreview(b *testing.B) {
 		{"command", support.get("/abuse/new"), []string{"name", all[0], "details", "A false page"}, 20 * time.Millisecond},
 		{"order", manager.get("/do/domain/renew"), []string{"name", all[0]}, 20 * time.Millisecond},
 		{"order of 1000", manager.get("/do/domain/renew"), []string{"name", names}, 300 * time.Millisecond},
-		{"registration of 1000", manager.get("/do/domain/create"), []string{"name", strings.ReplaceAll(names, "name-", "new-"), "registrant", "holder-a"}, 300 * time.Millisecond},
+		{"registration of 1000", manager.get("/do/domain/create"), []string{"name", free, "registrant", "holder-a"}, 300 * time.Millisecond},
 		{"transfer of 1000", support.get("/domains/transfer"), []string{"names", names, "to", "registrar-b"}, 300 * time.Millisecond},
 	} {
 		b.Run(c.name, func(b *testing.B) {
