@@ -85,6 +85,10 @@ func listChanges(req *request) (*list, error) {
 		l.Filters = append(l.Filters, field{Name: "node", Label: "Node"})
 	}
 	return l, req.view(func(tx *store.ReadTx) error {
+		object := storedName(req.value("object"))
+		if first := req.importedVersion(tx, registry.KindDomain, string(object)); first != nil {
+			l.Head.Subtitle += " The history of " + first.Key + " begins with its import on " + req.zone.day(first.At) + "."
+		}
 		if !tx.IsAuditComplete() {
 			l.Head.Subtitle += " Changes from before the last upgrade are still being indexed: some are missing."
 		}

@@ -41,6 +41,7 @@ func TestStoryClerkLooksAfterACustomer(t *testing.T) {
 			s.run(t, "house", "update", "contact", id, "--email", "hal@mail.invalid", "--correction")
 		}
 		holdsAll(t, s.run(t, "billing", "join", "4", "1", "--dry-run"), "Hal Hoster, Bergen", "7.90 EUR of credit")
+		s.as(t, "support").get("/billing/customer?number=4").has("(needs the finance role)")
 		preview := s.as(t, "finance").get("/billing/requests").follow("Join equal customers")
 		preview.has("Customer 4: Hal Hoster, Bergen", "Customer 5: Hal Hoster").lacks("Muller")
 		for _, box := range elements(preview.find("section", "What will change"), "input") {

@@ -36,7 +36,7 @@ func checkTickedNames(t *testing.T, s *site, clerk *client) {
 	renewal.follow("Order the renewal of 1 name").is(200).has("own.example")
 	renewal.submit("Renew 1 name", "reason", "asked").has("Renewed 1 of 2 names")
 	list.submit("Take out of the DNS", "key", "meadow.example").has("web sites and mail stop").submit("Take 1 name out of the DNS", "reason", "phishing").
-		follow("Undo this plan").has("Taken out of the DNS: yes").lacks("serverHold")
+		follow("Undo this plan").has("Taken out of the DNS Not taken out of the DNS").lacks("serverHold")
 	list.submit("Put back into the DNS", "key", "meadow.example").submit("Put 1 name back", "reason", "clean").has("Put 1 of 1 name back into the DNS")
 	clerk.get("/domains?q=old-").submit("Open a case", "filter", "q=old-").submit("Show what", "id", "all-old").has("old-1.example", "old-2.example")
 
@@ -77,6 +77,7 @@ func checkHistory(t *testing.T, s *site, clerk *client) {
 	for _, address := range []string{"/domains/own.example?at=2026-06-01", "/domains/own.example/extract?at=2026-06-01"} {
 		clerk.get(address).has("begins with its import on 16 Mar 2027", "since 26 Aug 2019")
 	}
+	clerk.get("/audit?object=own.example&until=2026-06-01").has("begins with its import on 16 Mar 2027")
 	clerk.get("/domains/never-imported.example?at=2026-06-01").has("The history of .example begins on 16 Mar 2027")
 	s.as(t, "manager-b").get("/domains/own.example?at=2026-06-01").lacks("import", "2019")
 
@@ -125,7 +126,7 @@ func checkErasureOfTechnicalContact(t *testing.T, s *site, clerk *client) {
 }
 
 func checkCopyAsFile(t *testing.T, _ *site, clerk *client) {
-	page := clerk.get("/contacts/holder-a/export").submit("Put on record").has("the registry of .example, .test held", "Jane Doe").
+	page := clerk.get("/contacts/holder-a/export").submit("Put on record").has("the registry of .example, .test held", "Jane Doe", "registrar Registrar registrar-a").
 		lacks("false", "T09:41", "-EXAMPLE")
 	file := page.follow("Save it as a file").submit("Put on record")
 	if got := file.Header.Get("Content-Disposition"); got != "attachment; filename=personal-data-holder-a.html" || !strings.Contains(file.Body, "Jane Doe") {
@@ -150,8 +151,12 @@ func checkTickAll(t *testing.T, s *site, _ *client) {
 	b.shoot("ticked-names")
 	b.click("Lock")
 	b.shoot("ticked-preview")
+	for _, button := range []string{"Nothing is ticked", "Lock 4 names"} {
+		evaluate[int](b, fmt.Sprintf(tickAll, "_tick"))
+		b.has(button)
+	}
 	b.enter("Why", "an order")
-	b.has("Undo this plan")
+	b.has("Undo this plan", "old-2.example The object is being deleted already")
 	b.shoot("ticked-result")
 	b.click("Undo this plan")
 	b.shoot("plan-undo")

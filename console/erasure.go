@@ -129,7 +129,9 @@ func erasureRow(tz timeZone, tx *store.ReadTx, r *store.ErasureRecord) row {
 	about := cell{Value: string(r.ROID)}
 	if first := tx.FirstVersionOf(r.ROID); first != nil {
 		about.Text, about.Class = first.Key, "m"
-		about.URL = withQuery(objectAddress(first.Kind, first.Key), "at", tz.inField(r.At.Add(time.Minute)))
+		if first.Kind == registry.KindContact { // its id may have passed to somebody else since
+			about.URL = withQuery(objectAddress(first.Kind, first.Key), "at", tz.inField(r.At.Add(time.Minute)))
+		}
 	}
 	cells := []cell{{Text: number}, about, what, {Text: r.By}, tz.minuteCell(r.At), done, {Text: strings.Join(tx.LeftOf(r.ROID), ", ")}}
 	return row{Cursor: number, Cells: cells}

@@ -133,6 +133,9 @@ func (req *request) planOutcome(words planWords, number uint64, preview *plans.P
 	done.Results = &table{Label: "Results", Columns: []column{{Label: "Name"}, {Label: "Result"}}}
 	for _, r := range preview.Rows {
 		name := r.GetItem().GetName()
+		if r.GetItem().GetOutcome() == registry.ItemLeft { // only the preview has the words of a refusal
+			results[name] = strings.Join(remarkTexts(r), "; ")
+		}
 		done.Results.Rows = append(done.Results.Rows,
 			row{Cells: []cell{objectCell(registry.KindDomain, name), {Text: upperFirst(cmp.Or(results[name], "left out"))}}})
 	}

@@ -108,10 +108,12 @@ func changeWords(c *clusterpb.PlanChange) (before, after string) {
 	if c.GetFrom() == "" { // the values are personal or secret
 		return label + "the new value", label + "the former value"
 	}
+	if lock := lockDescription(registry.Status(c.GetPart())); lock != "" {
+		words := map[string]string{"set": lock, "not set": strings.NewReplacer("Cannot", "Can", "Taken", "Not taken").Replace(lock)}
+		return words[c.GetFrom()], words[c.GetTo()]
+	}
 	words := map[string]string{}
-	if lockDescription(registry.Status(c.GetPart())) != "" {
-		words = map[string]string{"set": "yes", "not set": "no"}
-	} else if c.GetPart() == "deletion" {
+	if c.GetPart() == "deletion" {
 		words = map[string]string{"registered": "active", "in redemption": "deleted, can be restored", "to be purged": "deleted for good"}
 	}
 	return label + cmp.Or(words[c.GetFrom()], c.GetFrom()), label + cmp.Or(words[c.GetTo()], c.GetTo())
@@ -124,6 +126,12 @@ func remarkTexts(r *clusterpb.PlanRow) (texts []string) {
 		text := r.GetRemarks()[i]
 		if _, reason, hasCode := strings.Cut(text, remark.GetWhy()+": "); hasCode {
 			text = reason
+		}
+		if status, reason, _ := strings.Cut(text, ": "); lockDescription(registry.Status(status)) != "" {
+			text = reason // the row says already which locks were wanted
+		}
+		if code := registry.Code(remark.GetCode()); text == code.String() { // the state keeps only the code of a refusal
+			text = cmp.Or(map[registry.Code]string{registry.CodeStatusProhibits: "its state or a lock did not allow it"}[code], "it was refused: "+text)
 		}
 		text = cmp.Or(map[string]string{
 			registry.LeftNew:   "it was created by these changes, and an undo deletes nothing",

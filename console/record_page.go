@@ -162,16 +162,26 @@ func (k recordKind) absent(req *request, tx *store.ReadTx, key string, at time.T
 	return notFound(strings.Join(append([]string{e.Sentence}, e.Evidence...), " ") + req.availability(tx, key))
 }
 
+// importedVersion returns the first version of the first object that had the key, if an import made
+// it and the viewer may see it.
+func (w *viewer) importedVersion(tx *store.ReadTx, kind registry.ObjectKind, key string) *record {
+	roids := tx.ROIDsOf(kind, key)
+	if len(roids) == 0 {
+		return nil
+	}
+	if first := newRecord(tx.FirstVersionOf(roids[0])); w.seesRecord(first) && describeCause(&first.Cause).Has(core.IsImport) {
+		return first
+	}
+	return nil
+}
+
 // absentAt is absent for a time in the past. It says only what the register knows, which is nothing
 // about the time before an import.
 func (k recordKind) absentAt(req *request, tx *store.ReadTx, key string, at time.Time) error {
 	day := req.zone.day(at)
-	for _, roid := range tx.ROIDsOf(k.Kind, key) {
-		first := newRecord(tx.FirstVersionOf(roid))
-		if req.seesRecord(first) && first.At.After(at) && describeCause(&first.Cause).Has(core.IsImport) {
-			return notFound(fmt.Sprintf("The history of %s begins with its import on %s, so this register cannot say how it was on %s. The import says that it has existed since %s",
-				first.Key, req.zone.day(first.At), day, req.zone.day(first.CreatedAt)))
-		}
+	if first := req.importedVersion(tx, k.Kind, key); first != nil && first.At.After(at) {
+		return notFound(fmt.Sprintf("The history of %s begins with its import on %s, so this register cannot say how it was on %s. "+
+			"The import says that it has existed since %s", first.Key, req.zone.day(first.At), day, req.zone.day(first.CreatedAt)))
 	}
 	if tld, isInside := tx.TLDOf(registry.DomainName(key)); isInside && k.isNamed() && req.seesTLD(tld.Name) && tld.CreatedAt.After(at) {
 		return notFound(fmt.Sprintf("The history of .%s begins on %s, so this register cannot say whether there was such a %s on %s",

@@ -62,5 +62,5 @@ func rolesOfContact(d *registry.Domain, id registry.ContactID) string {
 			roles = append(roles, roleAdjective(c.Role)+" contact")
 		}
 	}
-	return strings.Join(roles, " and ")
+	return strings.Replace(strings.Join(roles, " and "), " and ", ", ", max(0, len(roles)-2))
 }

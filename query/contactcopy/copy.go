@@ -26,6 +26,8 @@ type Copy struct {
 	MadeAt  time.Time `json:"made_at"`
 	// Registry names who holds the data.
 	Registry string `json:"registry"`
+	// Registrars has the names of the registrars whose ids the versions have.
+	Registrars map[string]string `json:"registrars"`
 	// Versions are the data at each change, oldest first. The last one holds now.
 	Versions []Version `json:"versions"`
 	Uses     []Use     `json:"uses"`
@@ -149,6 +151,7 @@ func Make(ctx context.Context, tx *store.ReadTx, idOrROID string, reader *histor
 		Uses: []Use{}, Related: []Related{}, Mentions: []Mention{}, Requests: []Request{}, Looks: []Look{}, Mail: []Mail{}, Transfers: []BulkLook{},
 	}}
 	g.addVersions(look)
+	g.addRegistrars()
 	g.addUses()
 	g.addRelated()
 	g.addMentions(ctx)
@@ -255,6 +258,20 @@ func (g *gathering) addVersions(look history.Look) {
 	roids := g.tx.ROIDsOf(registry.KindContact, g.id.Key())
 	if next := slices.Index(roids, g.roid) + 1; next > 0 && next < len(roids) {
 		g.succeededAt = g.tx.FirstVersionOf(roids[next]).At
+	}
+}
+
+func (g *gathering) addRegistrars() {
+	g.out.Registrars = map[string]string{}
+	for _, v := range g.versions {
+		if v.contact == nil {
+			continue
+		}
+		for _, id := range []registry.RegistrarID{v.contact.Sponsor, v.contact.Creator, v.contact.Updater} {
+			if r, found := g.tx.Registrar(id); found {
+				g.out.Registrars[string(id)] = r.Name
+			}
+		}
 	}
 }
 

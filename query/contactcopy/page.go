@@ -102,7 +102,7 @@ func (c *Copy) present() Section {
 		data = c.Versions[len(c.Versions)-1].Data
 	}
 	return section("Your data now", "The contact is deleted.", []string{"Field", "Value"}, data, func(f Fact) []string {
-		return []string{label(f.Name), readable(f)}
+		return []string{label(f.Name), c.readable(f)}
 	})
 }
 
@@ -114,7 +114,7 @@ func (c *Copy) changes() Section {
 		var lines []string
 		for _, f := range v.Data {
 			if !slices.Contains(before, f) {
-				lines = append(lines, label(f.Name)+": "+readable(f))
+				lines = append(lines, label(f.Name)+": "+c.readable(f))
 			}
 		}
 		for _, f := range before {
@@ -123,7 +123,7 @@ func (c *Copy) changes() Section {
 			}
 		}
 		before = v.Data
-		return []string{minute(v.At), actionText(v.Action), v.By, strings.Join(lines, "\n")}
+		return []string{minute(v.At), actionText(v.Action), cmp.Or(c.Registrars[v.By], v.By), strings.Join(lines, "\n")}
 	})
 }
 
@@ -144,10 +144,12 @@ var (
 	instant   = regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ`)
 )
 
-// readable writes the times and truth values of a fact as people do. The person's own texts stay as
-// they are.
-func readable(f Fact) string {
+// readable writes the registrars, times and truth values of a fact as people do. The person's own
+// texts stay as they are.
+func (c *Copy) readable(f Fact) string {
 	switch {
+	case f.Name == "sponsor" || f.Name == "creator" || f.Name == "updater":
+		return cmp.Or(c.Registrars[f.Value], f.Value)
 	case f.Name == "auth_info_set" || strings.HasPrefix(f.Name, "is_") || strings.HasPrefix(f.Name, "has_"):
 		return strings.NewReplacer("true", "yes", "false", "no").Replace(f.Value)
 	case strings.HasSuffix(f.Name, "_at") || strings.HasPrefix(f.Name, "check_") || f.Name == "verified" || f.Name == "accepted_terms":
