@@ -2,14 +2,18 @@ package console
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/privacy"
+	"cadastre/query/person"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -135,6 +139,36 @@ func erasureRow(tz timeZone, tx *store.ReadTx, r *store.ErasureRecord) row {
 	}
 	cells := []cell{{Text: number}, about, what, {Text: r.By}, tz.minuteCell(r.At), done, {Text: strings.Join(tx.LeftOf(r.ROID), ", ")}}
 	return row{Cursor: number, Cells: cells}
+}
+
+// erasureView is the viewer's view together with the guesses of package person.
+type erasureView struct {
+	*visible.View
+	tx *store.ReadTx
+}
+
+func (req *request) readForErasure(read func(erasureView) error) error {
+	return req.view(func(tx *store.ReadTx) error { return read(erasureView{req.visibleIn(tx), tx}) })
+}
+
+func (v erasureView) suggest(asked *fsmpb.ContactErase, take []string) (*person.Erasure, error) {
+	return person.SuggestErasure(v.tx, asked, take)
+}
+
+func (v erasureView) countUnrelatedQuotes(planned *person.Erasure) uint64 {
+	return privacy.CountUnrelatedQuotes(fsm.Rules(), v.tx, planned.Contacts)
+}
+
+// doublesLeft returns the contacts that have the name and address of a contact, and that its erasure
+// does not reach.
+func (v erasureView) doublesLeft(named registry.ROID, planned *person.Erasure) []*registry.Contact {
+	versions, _ := privacy.LatestVersions(v.tx, named)
+	if len(versions) == 0 {
+		return nil
+	}
+	return slices.DeleteFunc(person.Doubles(v.tx, versions[0].Contact), func(double *registry.Contact) bool {
+		return slices.ContainsFunc(planned.Contacts, func(c privacy.PlannedErasure) bool { return c.ROID == double.ROID })
+	})
 }
 
 func changeRetention(req *request) (*change, error) {

@@ -7,13 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/privacy"
 	"cadastre/query/person"
-	"cadastre/query/visible"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // eraseContact returns the form that erases a person. Once the contact is known, the form offers the
@@ -28,8 +25,8 @@ func eraseContact(req *request) (*change, error) {
 			}},
 		},
 		Plan: func() (p *plan, err error) {
-			err = req.view(func(tx *store.ReadTx) error {
-				p, err = req.previewErasure(tx)
+			err = req.readForErasure(func(v erasureView) error {
+				p, err = req.previewErasure(v)
 				return err
 			})
 			if refused, isRefusal := errors.AsType[*registry.Error](err); isRefusal {
@@ -38,13 +35,13 @@ func eraseContact(req *request) (*change, error) {
 			return p, err
 		},
 	}
-	err := req.view(func(tx *store.ReadTx) error {
-		if roid, unknown := privacy.FindContact(tx, "contact", req.value("contact")); unknown == nil {
-			c.Head.Title = "Erase the personal data of " + tx.FirstVersionOf(roid).Key
-			if string(roid) == req.value("contact") { // it comes from a link
+	err := req.readForErasure(func(v erasureView) error {
+		if named, found := v.FindContact(req.value("contact")); found {
+			c.Head.Title = "Erase the personal data of " + string(named.ID)
+			if string(named.ROID) == req.value("contact") { // it comes from a link
 				c.Fields[0].Kind = fieldHidden
 			}
-			c.Fields = append(c.Fields, req.erasureChoices(tx, roid)...)
+			c.Fields = append(c.Fields, req.erasureChoices(v, named.ROID)...)
 		}
 		return nil
 	})
@@ -72,11 +69,11 @@ func erasureWords(text string) string {
 }
 
 // erasureChoices returns the boxes by which staff correct the suggested erasure of a contact.
-func (req *request) erasureChoices(tx *store.ReadTx, named registry.ROID) (fields []field) {
+func (req *request) erasureChoices(v erasureView, named registry.ROID) (fields []field) {
 	take := field{Name: "take", Label: "Also erase", Kind: fieldTicks, Hint: "These may be the person's too. Look at them before you tick them."}
 	keep := field{Name: "keep", Label: "Leave out", Kind: fieldTicks, Hint: "These are taken for the person's, and are erased unless you tick them."}
 	offer := func(f *field, value string) {
-		if label := versionsLabel(tx, value); label != "" && !slices.ContainsFunc(f.Options, func(o option) bool { return o.Value == value }) {
+		if label := versionsLabel(v, value); label != "" && !slices.ContainsFunc(f.Options, func(o option) bool { return o.Value == value }) {
 			f.Options = append(f.Options, option{value, label})
 		}
 	}
@@ -84,7 +81,7 @@ func (req *request) erasureChoices(tx *store.ReadTx, named registry.ROID) (field
 		offer(&take, value)
 	}
 	suggested := &person.Erasure{}
-	if planned, err := person.SuggestErasure(tx, &fsmpb.ContactErase{Id: string(named), Former: req.value("what") == "former"}, nil); err == nil {
+	if planned, err := v.suggest(&fsmpb.ContactErase{Id: string(named), Former: req.value("what") == "former"}, nil); err == nil {
 		suggested = planned
 	}
 	for i, c := range suggested.Contacts {
@@ -97,7 +94,7 @@ func (req *request) erasureChoices(tx *store.ReadTx, named registry.ROID) (field
 			offer(&take, string(c.ROID))
 		}
 	}
-	for _, double := range doublesLeft(tx, named, suggested) {
+	for _, double := range v.doublesLeft(named, suggested) {
 		offer(&take, string(double.ROID))
 	}
 	return slices.DeleteFunc([]field{take, keep}, func(f field) bool { return len(f.Options) == 0 })
@@ -105,7 +102,7 @@ func (req *request) erasureChoices(tx *store.ReadTx, named registry.ROID) (field
 
 // versionsLabel describes a contact, or some of its versions, that is written as for
 // person.SuggestErasure. It returns "" if there is no such contact.
-func versionsLabel(tx *store.ReadTx, choice string) string {
+func versionsLabel(v erasureView, choice string) string {
 	var roid string
 	var ranges []string
 	for entry := range strings.FieldsSeq(choice) {
@@ -114,35 +111,23 @@ func versionsLabel(tx *store.ReadTx, choice string) string {
 			ranges = append(ranges, strings.ReplaceAll(numbers, "-", " to "))
 		}
 	}
-	first := newRecord(tx.FirstVersionOf(registry.ROID(roid)))
-	if first == nil || first.Kind != registry.KindContact {
+	contact, found := v.FindContact(roid)
+	if !found {
 		return ""
 	}
-	label := "Contact " + first.Key + ", created by " + sponsorName(tx, first.Sponsor)
+	label := "Contact " + string(contact.ID) + " of " + v.NameOfRegistrar(contact.Sponsor)
 	if ranges == nil {
 		return label
 	}
 	return label + ": only version " + strings.Join(ranges, " and ") + " of its history"
 }
 
-// doublesLeft returns the contacts that have the name and address of a contact, and that its erasure
-// does not reach.
-func doublesLeft(tx *store.ReadTx, named registry.ROID, planned *person.Erasure) []*registry.Contact {
-	versions, _ := privacy.LatestVersions(tx, named)
-	if len(versions) == 0 {
-		return nil
-	}
-	return slices.DeleteFunc(person.Doubles(tx, versions[0].Contact), func(double *registry.Contact) bool {
-		return slices.ContainsFunc(planned.Contacts, func(c privacy.PlannedErasure) bool { return c.ROID == double.ROID })
-	})
-}
-
-func (req *request) previewErasure(tx *store.ReadTx) (*plan, error) {
+func (req *request) previewErasure(v erasureView) (*plan, error) {
 	erase := &fsmpb.ContactErase{Id: req.value("contact"), Former: req.value("what") == "former", Keep: strings.Fields(strings.Join(req.values("keep"), " "))}
 	take := strings.Fields(strings.Join(append(req.values("take"), req.value("further")), " "))
-	planned, err := person.SuggestErasure(tx, erase, take)
+	planned, err := v.suggest(erase, take)
 	if errors.Is(err, registry.CodeAssociationForbids) {
-		if p := planReplacements(tx, erase.GetId()); p != nil {
+		if p := planReplacements(v, erase.GetId()); p != nil {
 			return p, nil
 		}
 	}
@@ -150,32 +135,28 @@ func (req *request) previewErasure(tx *store.ReadTx) (*plan, error) {
 		return nil, err
 	}
 	p := req.planErasure(erase, take, planned)
-	if count := privacy.CountUnrelatedQuotes(fsm.Rules(), tx, planned.Contacts); count > 0 {
+	if count := v.countUnrelatedQuotes(planned); count > 0 {
 		p.Warnings = append(p.Warnings,
 			counted(int(count), "note, reason or case about another object also loses", "notes, reasons and cases about other objects also lose")+
 				" this person's name, address or number. The copy for the person shows them.")
 	}
-	for _, double := range doublesLeft(tx, planned.Contacts[0].ROID, planned) {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("The contact %s of %s has the same name and address, and is not erased. If it is this person's, tick it under “Also erase”.",
-			double.ID, sponsorName(tx, double.Sponsor)))
+	for _, double := range v.doublesLeft(planned.Contacts[0].ROID, planned) {
+		p.Warnings = append(p.Warnings, fmt.Sprintf("The contact %s of %s has the same name and address, and is not erased. "+
+			"If it is this person's, tick it under “Also erase”.",
+			double.ID, v.NameOfRegistrar(double.Sponsor)))
 	}
-	return p, addErasedContacts(tx, req.visibleIn(tx), p, planned)
+	return p, addErasedContacts(v, p, planned)
 }
 
 // planReplacements says in which names a contact has to be replaced before it can be erased. It
 // returns nil if no name uses the contact.
-func planReplacements(tx *store.ReadTx, contact string) *plan {
-	roid, err := privacy.FindContact(tx, "contact", contact)
-	if err != nil {
-		return nil
-	}
-	id := registry.ContactID(tx.FirstVersionOf(roid).Key)
+func planReplacements(v erasureView, contact string) *plan {
+	ref, _ := v.FindContact(contact) // the refusal was about this contact
+	id := ref.ID
 	p := &plan{Warnings: []string{"Nothing can be erased yet, except former values. Replace the contact in its names first, and then come back."}}
-	for _, name := range tx.ContactUsers(id, maxUsersListed) {
-		if d, found := tx.Domain(name); found {
-			p.Notes = append(p.Notes, string(name)+" uses the contact as "+rolesOfContact(d, id)+".")
-			p.Links = append(p.Links, link{Text: "Replace it in " + string(name), URL: pathTo("domains", string(name), "set")})
-		}
+	for _, d := range v.UsersOfContact(id, maxUsersListed) {
+		p.Notes = append(p.Notes, string(d.Name)+" uses the contact as "+rolesOfContact(d, id)+".")
+		p.Links = append(p.Links, link{Text: "Replace it in " + string(d.Name), URL: pathTo("domains", string(d.Name), "set")})
 	}
 	if len(p.Links) == 0 {
 		return nil
@@ -213,7 +194,7 @@ func (req *request) planErasure(erase *fsmpb.ContactErase, take []string, planne
 
 // addErasedContacts adds a row for each contact whose data is erased, and a warning if the person
 // has money left.
-func addErasedContacts(tx *store.ReadTx, v *visible.View, p *plan, planned *person.Erasure) error {
+func addErasedContacts(v erasureView, p *plan, planned *person.Erasure) error {
 	for _, c := range planned.Contacts {
 		who, err := v.WhoIsErased(&c)
 		if err != nil {
@@ -221,7 +202,7 @@ func addErasedContacts(tx *store.ReadTx, v *visible.View, p *plan, planned *pers
 		}
 		change := difference{Subject: "Contact " + string(c.ID), Before: "Deleted, with its history", After: "Erased: " + erasureWords(c.Summary())}
 		if c.IsDeleted || c.Stays {
-			change.Before = "Held by " + sponsorName(tx, c.Sponsor)
+			change.Before = "Held by " + v.NameOfRegistrar(c.Sponsor)
 		}
 		change.Before = strings.TrimSpace(who + "\n" + change.Before)
 		p.Rows = append(p.Rows, change)

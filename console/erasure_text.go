@@ -1,16 +1,13 @@
 package console
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 
-	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/privacy"
 	"cadastre/query/visible"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 const eraseTextPath = erasuresPath + "/text"
@@ -24,8 +21,8 @@ func eraseText(req *request) (*change, error) {
 	fields := []field{{Name: "name", Label: "About", Hint: "The name, id or case whose history has the text.", Required: true, Mono: true}}
 	which := field{Name: "which", Label: "Note or reason", Kind: fieldSelect, Options: []option{{Label: "Choose"}}}
 	about := req.value("name")
-	err := req.view(func(tx *store.ReadTx) error {
-		which.Options = append(which.Options, req.erasableTexts(tx, about)...)
+	err := req.readVisible(func(v *visible.View) error {
+		which.Options = append(which.Options, req.erasableTexts(v, about)...)
 		return nil
 	})
 	if len(which.Options) > 1 {
@@ -58,26 +55,15 @@ func eraseText(req *request) (*change, error) {
 
 // erasableTexts offers the notes about a name and the reasons for its latest changes, without their
 // words. The values are those that findText reads.
-func (req *request) erasableTexts(tx *store.ReadTx, name string) (options []option) {
+func (req *request) erasableTexts(v *visible.View, name string) (options []option) {
 	if name == "" {
 		return nil
 	}
-	v := req.visibleIn(tx)
 	for _, n := range slices.Backward(v.NotesOf(name, maxNotesRead)) {
 		options = append(options, option{strconv.FormatUint(n.Number, 10), "Note by " + n.By + ", " + req.zone.minute(n.At)})
 	}
-	for _, o := range v.Objects(name) {
-		read := 0
-		tx.HistoryBack(o.ROID, func(version *store.Version) bool {
-			if version.Reason != "" && version.Reason != registry.ErasedText {
-				options = append(options, option{
-					fmt.Sprintf("%d-%d-%d", version.Term, version.Index, version.InEntry),
-					"Reason by " + req.doerOf(tx, &version.Cause) + ", " + req.zone.minute(version.At) + ": " + actionName(core.CauseVerb(&version.Cause), version.Kind),
-				})
-			}
-			read++
-			return read < maxVersionsRead
-		})
+	for _, c := range v.ReasonedChanges(name, maxVersionsRead) {
+		options = append(options, option{c.SvTRID, "Reason by " + c.By + ", " + req.zone.minute(c.At) + ": " + actionName(c.Verb, c.Kind)})
 	}
 	return options
 }

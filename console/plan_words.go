@@ -11,8 +11,8 @@ import (
 	"cadastre/admin/plans"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/visible"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // This file says what plans do in the words of the console's buttons. Package plans has the terser
@@ -60,14 +60,14 @@ func undoReport(p *clusterpb.Plan, preview *plans.Preview) string {
 }
 
 // planActionText says what a plan does.
-func planActionText(tz timeZone, tx *store.ReadTx, action *fsmpb.PlanAction) string {
+func planActionText(tz timeZone, v *visible.View, action *fsmpb.PlanAction) string {
 	switch body := action.GetBody().(type) {
 	case *fsmpb.PlanAction_Undo:
 		if number, isPlan := strings.CutPrefix(body.Undo.GetActor(), "plan:"); isPlan {
 			return "Undo plan " + number
 		}
 	case *fsmpb.PlanAction_DomainServerTransfer:
-		return "Transfer to " + sponsorName(tx, registry.RegistrarID(body.DomainServerTransfer.GetTo()))
+		return "Transfer to " + v.NameOfRegistrar(registry.RegistrarID(body.DomainServerTransfer.GetTo()))
 	case *fsmpb.PlanAction_DomainServerUpdate:
 		add, remove := body.DomainServerUpdate.GetAddStatuses(), body.DomainServerUpdate.GetRemoveStatuses()
 		for _, known := range bulkActions() {

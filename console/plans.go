@@ -12,8 +12,8 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/visible"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 const plansPath = "/plans"
@@ -50,9 +50,9 @@ func planActions(p *clusterpb.Plan) []link {
 // actionOfPlan says what a plan does.
 func (req *request) actionOfPlan(p *clusterpb.Plan) string {
 	text := upperFirst(p.GetAction())
-	_ = req.view(func(tx *store.ReadTx) error { // otherwise the words of the command line stay
-		if stored, found := tx.Plan(p.GetNumber()); found {
-			text = planActionText(req.zone, tx, core.ActionOfPlan(stored))
+	_ = req.readVisible(func(v *visible.View) error { // otherwise the words of the command line stay
+		if stored, found := v.Plan(p.GetNumber()); found {
+			text = planActionText(req.zone, v, core.ActionOfPlan(stored.Plan))
 		}
 		return nil
 	})

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/query/visible"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // This file has the ways to choose the names of a change: ticked in a list, pasted, or all that pass
@@ -37,10 +37,10 @@ func (req *request) ticksOnlyHouseNames() (only bool, err error) {
 	if len(ticked) == 0 || req.house == "" || req.value("filter") != "" {
 		return false, nil
 	}
-	err = req.view(func(tx *store.ReadTx) error {
+	err = req.readVisible(func(v *visible.View) error {
 		only = !slices.ContainsFunc(ticked, func(name string) bool {
-			d, found := tx.Domain(registry.DomainName(name))
-			return !found || d.Sponsor != req.house || !req.seesTLD(d.TLD)
+			d, found := v.DomainForStaff(registry.DomainName(name))
+			return !found || d.Sponsor != req.house
 		})
 		return nil
 	})
@@ -56,8 +56,9 @@ func (req *request) choiceOfNames() (_ field, sentence string) {
 	}
 	labels := map[string]string{"q": "Begins with", "tld": "TLD", "status": "State", "ns": "Name server"}
 	options := map[string][]option{"status": req.stateOptions()}
-	_ = req.view(func(tx *store.ReadTx) error { // without the options, the id is shown
-		options["registrar"] = req.sponsorOptions(tx, "")
+	_ = req.readVisible(func(v *visible.View) error { // without the name, the id is shown
+		id := query.Get("registrar")
+		options["registrar"] = []option{{id, v.NameOfRegistrar(registry.RegistrarID(id))}}
 		return nil
 	})
 	var parts []string

@@ -82,7 +82,8 @@ func (k recordKind) page(req *request) error {
 	if err != nil {
 		return err
 	}
-	if p.AsOf = asOf; asOf.IsWrong() {
+	p.AsOf = asOf
+	if asOf.IsWrong() {
 		p.head.Status = http.StatusUnprocessableEntity
 	}
 	return req.render("record.html", p.head, p)

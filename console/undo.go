@@ -47,7 +47,7 @@ func (req *request) planUndo() (*plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, err := req.previewPlan(undoWords, action, nil)
+	p, err := req.previewPlan(undoWords(), action, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func (req *request) planUndo() (*plan, error) {
 	return p, nil
 }
 
-var undoWords = planWords{verb: "Undo the changes of"}
+func undoWords() planWords { return planWords{verb: "Undo the changes of"} }
 
 func undoPlan(req *request) (*change, error) {
 	done, err := req.planOfPath()
@@ -77,7 +77,7 @@ func undoPlan(req *request) (*change, error) {
 		},
 		Back: planURL(done.GetNumber()),
 		Plan: func() (*plan, error) {
-			p, err := req.previewPlan(undoWords, &fsmpb.PlanAction{Body: &fsmpb.PlanAction_Undo{Undo: &fsmpb.Undo{Actor: "plan:" + number}}}, nil)
+			p, err := req.previewPlan(undoWords(), &fsmpb.PlanAction{Body: &fsmpb.PlanAction_Undo{Undo: &fsmpb.Undo{Actor: "plan:" + number}}}, nil)
 			if err == nil {
 				p.Lines = []string{req.reasoned("undo", "--actor", "plan:"+number)}
 			}
