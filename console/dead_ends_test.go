@@ -126,7 +126,8 @@ func checkErasureOfTechnicalContact(t *testing.T, s *site, clerk *client) {
 }
 
 func checkCopyAsFile(t *testing.T, _ *site, clerk *client) {
-	page := clerk.get("/contacts/holder-a/export").submit("Put on record").has("the registry of .example, .test held", "Jane Doe", "registrar Registrar registrar-a").
+	page := clerk.get("/contacts/holder-a/export").submit("Put on record").has("the registry of .example, .test held", "Jane Doe").
+		has("registrar Registrar registrar-a").
 		lacks("false", "T09:41", "-EXAMPLE")
 	file := page.follow("Save it as a file").submit("Put on record")
 	if got := file.Header.Get("Content-Disposition"); got != "attachment; filename=personal-data-holder-a.html" || !strings.Contains(file.Body, "Jane Doe") {
@@ -161,7 +162,8 @@ func checkTickAll(t *testing.T, s *site, _ *client) {
 	b.click("Undo this plan")
 	b.shoot("plan-undo")
 	for name, address := range map[string]string{
-		"timeline": "/domains/old-2.example", "replace": "/domains/meadow.example/set", "erasure": "/erasures/new?contact=holder-a&preview=1", "plan": "/plans/1/objects",
+		"timeline": "/domains/old-2.example", "replace": "/domains/meadow.example/set",
+		"erasure": "/erasures/new?contact=holder-a&preview=1", "plan": "/plans/1/objects",
 	} {
 		b.open(address)
 		b.shoot(name)
