@@ -57,6 +57,8 @@ func listPayments(v *visit) (*page, error) {
 			}
 			s.Items = append(s.Items, v.listedRequest(own, p, b))
 		}
+		// A request whose place an order has taken has no button, and goes last.
+		slices.SortStableFunc(due.Items, func(a, b item) int { return len(b.Links) - len(a.Links) })
 		due.Items = append(due.Items, offers...)
 	})
 	if due.Items == nil && paid.Items == nil && void.Items == nil {

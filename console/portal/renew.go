@@ -58,7 +58,9 @@ func showRenewal(v *visit) (p *page, err error) {
 			s.Facts = []fact{v.fact("payments.for", v.itemLines(item, v.tld.Policy.Currency, false)...)}
 		}
 		for _, open := range own.RequestsOfName(v.domain) {
-			s.Items = append(s.Items, v.listedRequest(own, open, own.Bill(open)))
+			listed := v.listedRequest(own, open, own.Bill(open))
+			listed.Links = nil // the form has the page's button
+			s.Items = append(s.Items, listed)
 		}
 		p = v.namePage(renewalTitle(v.domain), s)
 		return nil
