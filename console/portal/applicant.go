@@ -6,21 +6,20 @@ import (
 	"net/url"
 	"slices"
 
-	"cadastre/fsm/house"
+	"cadastre/query/mailbox"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/registry/money"
-	"cadastre/store"
 )
 
 // maxHoldersOffered bounds the links to other holders above an application, since an agency's mailbox has many.
 const maxHoldersOffered = 5
 
 // applicationSections lists the visitor's applications that wait for a payment or for staff, if there are any.
-func (v *visit) applicationSections(tx *store.ReadTx) []section {
+func (v *visit) applicationSections(m mailbox.View) []section {
 	s := section{Title: v.text("apply.list")}
-	own := v.customerIn(tx)
-	for _, r := range house.ApplicationsOf(tx, v.session.Address()) {
+	own := m.Payments()
+	for _, r := range m.Applications() {
 		listed := item{Title: idn.Display(string(r.Name)), Lines: []string{v.term(r.Years, money.Of(r.PriceMinor), r.Currency), v.text("apply.not_reserved")}}
 		if p, isBilled := own.Request(r.Payment); isBilled {
 			b := own.Bill(p)
@@ -31,10 +30,10 @@ func (v *visit) applicationSections(tx *store.ReadTx) []section {
 			}
 		} else {
 			listed.Warning = v.text("apply.waits", "reference", r.ID, "date", v.date(r.EndsAt))
-			if tld, found := tx.TLDOf(r.Name); found && tld.Policy.PortalPayment != "" {
-				listed.Lines = append(listed.Lines, tld.Policy.PortalPayment)
+			if how := m.Policy(r.Name).PortalPayment; how != "" {
+				listed.Lines = append(listed.Lines, how)
 			}
-			listed.Form = v.withdrawalForm(tx, r)
+			listed.Form = v.withdrawalForm(m, r)
 		}
 		s.Items = append(s.Items, listed)
 	}
@@ -45,8 +44,8 @@ func (v *visit) applicationSections(tx *store.ReadTx) []section {
 }
 
 // withdrawalForm returns the button that withdraws a waiting application, or nil if it is too late for that.
-func (v *visit) withdrawalForm(tx *store.ReadTx, r *registry.PortalRequest) *form {
-	if r.State != registry.RequestWaiting || !house.CanWithdraw(tx, r) {
+func (v *visit) withdrawalForm(m mailbox.View, r *registry.PortalRequest) *form {
+	if !m.CanWithdraw(r) {
 		return nil
 	}
 	return &form{Action: "/names", Button: v.text("apply.withdraw"), IsHarmful: true, Fields: []field{hidden("withdraw", r.ID)}}
@@ -60,24 +59,23 @@ func (v *visit) proposeHolder(p *page, name registry.DomainName) error {
 	if v.session == nil {
 		return nil
 	}
-	return v.view(func(tx *store.ReadTx) error {
-		customers, err := v.customers(tx, func(c *registry.Contact) bool { return tx.CustomerOf(c.ID) != 0 }, customersOfPage)
+	return v.viewMailbox(func(m mailbox.View) error {
+		customers, err := m.Customers(v.ctx, m.IsEditable, customersOfPage)
 		var proposed *registry.Contact
 		var others []link
 		choice := func(text, holder string) link {
 			return link{Text: text, URL: "/apply?" + url.Values{"name": {string(name)}, "holder": {holder}}.Encode()}
 		}
 		for _, c := range customers {
-			switch id := string(c.main.ID); {
-			case !isEditable(tx, c.main) || !c.holdsName(tx):
+			switch id := string(c.Main.ID); {
+			case len(m.TLDsHeld(c)) == 0:
 			case proposed == nil && cmp.Or(v.value("holder"), id) == id:
-				proposed = c.main
+				proposed = c.Main
 			case len(others) < maxHoldersOffered:
-				others = append(others, choice(v.text("apply.for", "holder", titleOf(c.main)), id))
+				others = append(others, choice(v.text("apply.for", "holder", titleOf(c.Main)), id))
 			}
 		}
-		values := map[string]string{}
-		values["email"], _ = tx.AddressBehind(registry.AddressRecipient(v.session.Address()))
+		values := map[string]string{"email": m.Address()}
 		about := section{Links: others}
 		if proposed != nil {
 			maps.Copy(values, v.entriesOf(proposed))

@@ -30,6 +30,15 @@ func offeredTLDs(tx *store.ReadTx) []*registry.TLD {
 	})
 }
 
+// sells reports whether the public can apply for names of the TLD.
+func (v *visit) sells(tld *registry.TLD) (isOffered bool, err error) {
+	err = v.view(func(tx *store.ReadTx) error {
+		_, isOffered = house.TakesApplications(tx, tld)
+		return nil
+	})
+	return isOffered, err
+}
+
 // offer is a name that the public can apply for.
 type offer struct {
 	tld *registry.TLD

@@ -41,7 +41,7 @@ func showCode(v *visit) (*page, error) {
 		if v.domain.AuthInfo.IsSet(tx.ValidityTime()) || slices.ContainsFunc(tx.ContactsWithCode(v.domain), opens) {
 			p.Sections = append(p.Sections, section{Text: v.texts("code.open"), Form: &form{Button: v.text("code.end"), Fields: []field{hidden("end", "yes")}}})
 		}
-		if alert := v.transferAlert(tx, v.domain); alert != nil { // no code can be made now, and ending one does not stop the transfer
+		if alert := v.transferAlert(v.mailboxIn(tx), v.domain); alert != nil { // no code can be made now, and ending one does not stop the transfer
 			alert[0].Text = append(alert[0].Text, v.text("code.too_late"))
 			p.Sections = append(alert, p.Sections[1:]...)
 		}
@@ -52,7 +52,7 @@ func showCode(v *visit) (*page, error) {
 func showTransfer(v *visit) (*page, error) {
 	p := v.namePage("transfer.title", section{Text: v.texts("transfer.none")})
 	return p, v.view(func(tx *store.ReadTx) error {
-		if alert := v.transferAlert(tx, v.domain); alert != nil {
+		if alert := v.transferAlert(v.mailboxIn(tx), v.domain); alert != nil {
 			p.Sections = alert
 		}
 		return nil
@@ -87,7 +87,7 @@ func showHandover(v *visit) (*page, error) {
 			s.Form.Fields = append(s.Form.Fields, field{Name: "shared", Type: "checkbox", Value: "yes", Label: v.text("handover.shared")})
 		}
 		v.tellOfVariants(tx, &s, v.domain.Name)
-		if alert := v.offerAlert(tx, v.domain); alert != nil {
+		if alert := v.offerAlert(v.mailboxIn(tx), v.domain); alert != nil {
 			s = alert[0]
 		}
 		return nil

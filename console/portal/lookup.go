@@ -7,10 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/fsm/house"
 	"cadastre/query/lookup"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // maxLookupBytes limits the text to look up. It is enough for a pasted URL.
@@ -76,7 +74,7 @@ func (v *visit) lookupPage(name registry.DomainName, isAddress bool) (*page, err
 		// somebody who pastes an address means the registered domain, not the host name in it
 		absent := v.notRegistered(a, name)
 		if a.TLD != nil && a.Registrable == name && name != a.TLD.Name {
-			if err := v.tellOfSale(&absent, name); err != nil {
+			if err := v.tellOfSale(&absent, a.TLD, name); err != nil {
 				return nil, err
 			}
 		}
@@ -141,15 +139,9 @@ func (v *visit) notRegistered(a *lookup.Answer, name registry.DomainName) sectio
 	return s
 }
 
-// tellOfSale lets the answer about an unregistered name say what the search says, if the site sells such names.
-func (v *visit) tellOfSale(s *section, name registry.DomainName) error {
-	isSold := false
-	err := v.view(func(tx *store.ReadTx) error {
-		tld, _ := tx.TLDOf(name) // the caller has found it
-		_, isSold = house.TakesApplications(tx, tld)
-		return nil
-	})
-	if err != nil || !isSold {
+// tellOfSale lets the answer about an unregistered name that the site sells say what the search says.
+func (v *visit) tellOfSale(s *section, tld *registry.TLD, name registry.DomainName) error {
+	if isSold, err := v.sells(tld); err != nil || !isSold {
 		return err
 	}
 	o, err := v.offerOf(name)

@@ -112,7 +112,7 @@ func listNames(v *visit) (*page, error) {
 		if slices.ContainsFunc(contacts, func(c *registry.Contact) bool { return core.MayConfirmByLink(tx, c) }) {
 			p.Sections = []section{{Warning: v.text("names.confirm"), Links: []link{{Text: v.text("data.title"), URL: "/data"}}}}
 		}
-		applications := v.applicationSections(tx)
+		applications := v.applicationSections(v.mailboxIn(tx))
 		p.Sections = append(p.Sections, applications...)
 		names, next := v.pageOfNames(tx, contacts, v.value("after"))
 		for _, name := range names {
@@ -146,12 +146,12 @@ func (v *visit) listedName(tx *store.ReadTx, d *registry.Domain) item {
 	if d.ExpiresAt.Before(tx.Now()) {
 		line = "names.expired_line"
 	}
-	_, others := v.states(tx, d)
+	_, others := v.states(namestate.Of(tx, d))
 	listed := item{
 		Title: idn.Display(string(d.Name)), URL: pathTo("names", string(d.Name)),
 		Lines: append(others, v.text(line, "date", v.date(d.ExpiresAt), "registrar", registrarFacts(tx, d.Sponsor)[0])),
 	}
-	if alerts := v.alerts(tx, d); len(alerts) > 0 {
+	if alerts := v.alerts(v.mailboxIn(tx), d); len(alerts) > 0 {
 		listed.Urgent, listed.Warning, listed.Form, listed.Links = alerts[0].Urgent, alerts[0].Warning, alerts[0].Form, alerts[0].Links
 	}
 	return listed
@@ -167,8 +167,7 @@ func expiryLabel(expiry, now time.Time) string {
 
 // states describes the domain's states in the visitor's language. A state is urgent if the name
 // will be lost unless it is renewed or restored. A transfer is left to its alert.
-func (v *visit) states(tx *store.ReadTx, d *registry.Domain) (urgent string, others []string) {
-	all := namestate.Of(tx, d)
+func (v *visit) states(all []namestate.State) (urgent string, others []string) {
 	for i, text := range namestate.InLanguage(v.locale(), all) {
 		if kind := all[i].Kind; kind == namestate.Expired || kind == namestate.Restorable {
 			urgent = text
@@ -214,14 +213,14 @@ func showName(v *visit) (*page, error) {
 		for _, role := range roles {
 			roleTexts = append(roleTexts, v.text("role."+string(role)))
 		}
-		_, states := v.states(tx, d)
+		_, states := v.states(namestate.Of(tx, d))
 		about := section{Facts: facts(
 			v.fact("name.state", append(states, v.locks(d)...)...), v.fact("name.registered", v.date(d.CreatedAt)),
 			v.fact(expiryLabel(d.ExpiresAt, tx.Now()), v.date(d.ExpiresAt)),
 			v.fact("name.registrar", registrarFacts(tx, d.Sponsor)...), v.fact("name.role", strings.Join(roleTexts, ", ")),
 			v.fact("servers.title", parts[orders.Servers]...), v.fact("dnssec.title", parts[orders.Signers]...),
 		)}
-		p.Sections = append(v.alerts(tx, d), about)
+		p.Sections = append(v.alerts(v.mailboxIn(tx), d), about)
 		actions := v.actions(tx, len(p.Sections) == 1)
 		if actions.Text != nil || actions.Links != nil {
 			p.Sections = append(p.Sections, actions)

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"cadastre/query/contactcopy"
+	"cadastre/query/mailbox"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // showCopy shows a customer's downloads as people read them: the details over time, the names, and the mail.
@@ -19,12 +19,12 @@ func showCopy(v *visit) (*page, error) {
 	var details, mail []datedItem
 	var uses []item
 	files := section{Text: v.texts("data.about")}
-	err := v.viewCustomer(func(tx *store.ReadTx, who *customer) error {
-		for _, c := range who.contacts {
+	err := v.viewCustomer(func(m mailbox.View, who *mailbox.Customer) error {
+		for _, c := range who.Contacts {
 			if err := v.ctx.Err(); err != nil {
 				return err
 			}
-			own := contactcopy.MakeOwn(tx, c)
+			own := m.Copy(c)
 			details = append(details, v.formerDetails(own)...)
 			for _, u := range own.Uses {
 				uses = append(uses, v.listedUse(u))
@@ -39,8 +39,8 @@ func showCopy(v *visit) (*page, error) {
 				}
 			}
 			text := v.text("data.download")
-			if len(who.contacts) > 1 {
-				text += ": " + cmp.Or(cmp.Or(v.namesUsing(tx, c)...), v.date(c.CreatedAt))
+			if len(who.Contacts) > 1 {
+				text += ": " + cmp.Or(cmp.Or(v.namesUsing(m, c)...), v.date(c.CreatedAt))
 			}
 			files.Links = append(files.Links, link{Text: text, URL: pathTo("data", string(c.ID), "download")})
 		}

@@ -10,6 +10,7 @@ import (
 	"cadastre/fsm/house"
 	"cadastre/query/contactcopy"
 	"cadastre/query/invoice"
+	"cadastre/query/mailbox"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -31,12 +32,12 @@ func ownDataRoutes() []route {
 func showOwnData(v *visit) (*page, error) {
 	p := &page{Title: v.text("data.title")}
 	return p, v.view(func(tx *store.ReadTx) error {
-		all, err := v.customers(tx, func(c *registry.Contact) bool { return c.ID.Key() > v.value("after") }, customersOfPage+1)
+		all, err := v.mailboxIn(tx).Customers(v.ctx, func(c *registry.Contact) bool { return c.ID.Key() > v.value("after") }, customersOfPage+1)
 		for _, who := range all[:min(len(all), customersOfPage)] {
 			p.Sections = append(p.Sections, v.customerSection(tx, who))
 		}
 		if len(all) > customersOfPage {
-			after := url.Values{"after": {all[customersOfPage-1].contacts[0].ID.Key()}}
+			after := url.Values{"after": {all[customersOfPage-1].Contacts[0].ID.Key()}}
 			p.Sections = append(p.Sections, section{Links: []link{{Text: v.text("site.next"), URL: "/data?" + after.Encode()}}})
 		}
 		if len(all) == 0 { // an applicant has no contact yet
@@ -53,26 +54,27 @@ func (v *visit) contactFacts(c *registry.Contact) []fact {
 	return facts(append(v.personFacts(&postal, c.Voice, c.MailAddress()), v.fact("person.id_number", c.Identity.Number))...)
 }
 
-func (v *visit) customerSection(tx *store.ReadTx, who *customer) section {
-	c := who.main
+func (v *visit) customerSection(tx *store.ReadTx, who *mailbox.Customer) section {
+	m := v.mailboxIn(tx)
+	c := who.Main
 	s := section{Title: titleOf(c)}
 	confirmed := "data.not_confirmed"
-	if open := who.those(func(c *registry.Contact) bool { return house.MayConfirmAddress(tx, c) }); len(open) > 0 {
+	if open := who.Those(func(c *registry.Contact) bool { return house.MayConfirmAddress(tx, c) }); len(open) > 0 {
 		s.Form = &form{Action: pathTo("data", string(open[0].ID), "confirm"), Button: v.text("data.confirm")}
 	} else if c.Checks.Of(registry.CheckedEmail).State == registry.CheckVerified {
 		confirmed = "data.is_confirmed"
 	}
 	var terms []registry.AcceptedTerms
-	for _, other := range who.contacts {
+	for _, other := range who.Contacts {
 		terms = append(terms, other.AcceptedTerms...)
 	}
 	accepted := v.termsFact(terms)
 	accepted.Values = slices.Compact(slices.Sorted(slices.Values(accepted.Values)))
-	s.Facts = facts(append(v.contactFacts(c), v.fact("data.confirmed", v.text(confirmed)), v.fact("data.names", v.namesUsing(tx, who.contacts...)...),
+	s.Facts = facts(append(v.contactFacts(c), v.fact("data.confirmed", v.text(confirmed)), v.fact("data.names", v.namesUsing(m, who.Contacts...)...),
 		accepted, v.fact("name.registrar", registrarFacts(tx, c.Sponsor)...))...)
 	s.Warning = strings.Join(v.customerWarnings(tx, who), " ")
 	path := func(below string) string { return pathTo("data", string(c.ID), below) }
-	if isEditable(tx, c) {
+	if m.IsEditable(c) {
 		s.Links = []link{{Text: v.text("details.title"), URL: path("change")}}
 	}
 	erasure := link{Text: v.text("erasure.title"), URL: path("erasure"), IsHarmful: true}
@@ -84,14 +86,15 @@ func (v *visit) customerSection(tx *store.ReadTx, who *customer) section {
 }
 
 // customerWarnings names the names that have other details than those shown, and an open request for erasure.
-func (v *visit) customerWarnings(tx *store.ReadTx, who *customer) (warnings []string) {
+func (v *visit) customerWarnings(tx *store.ReadTx, who *mailbox.Customer) (warnings []string) {
+	m := v.mailboxIn(tx)
 	for _, isFree := range []bool{true, false} {
-		others := who.those(func(c *registry.Contact) bool { return !hasSameDetails(c, who.main) && isChangeable(tx, c) == isFree })
+		others := who.Those(func(c *registry.Contact) bool { return !hasSameDetails(c, who.Main) && m.IsChangeable(c) == isFree })
 		key := "data.differs"
 		if !isFree {
 			key = "data.differs_locked"
 		}
-		if names := v.namesUsing(tx, others...); len(names) > 0 {
+		if names := v.namesUsing(m, others...); len(names) > 0 {
 			warnings = append(warnings, v.text(key, "names", strings.Join(names, ", ")))
 		}
 	}
@@ -123,8 +126,9 @@ func confirmAddress(v *visit) error {
 // If none does, it proposes that of the contact in the path, so that the state machine says what is wrong.
 func (v *visit) proposeForCustomer(needs func(*store.ReadTx, *registry.Contact) bool, commandFor func(*registry.Contact) *fsmpb.Command) error {
 	var commands []*fsmpb.Command
-	err := v.viewCustomer(func(tx *store.ReadTx, who *customer) error {
-		for _, c := range who.those(func(c *registry.Contact) bool { return needs(tx, c) }) {
+	err := v.view(func(tx *store.ReadTx) error {
+		who := v.mailboxIn(tx).CustomerOf(v.contact)
+		for _, c := range who.Those(func(c *registry.Contact) bool { return needs(tx, c) }) {
 			commands = append(commands, commandFor(c))
 		}
 		return nil
@@ -142,9 +146,9 @@ func (v *visit) dataPage(title string, sections ...section) *page {
 	return &page{Title: v.text(title), Back: &link{Text: v.text("data.title"), URL: "/data"}, Sections: sections}
 }
 
-func erasureRequestsOf(tx *store.ReadTx, who *customer) (all []*registry.PortalRequest) {
-	for _, r := range tx.PortalRequestsOf(tx.AddressKey(who.main)) {
-		if slices.ContainsFunc(who.contacts, func(c *registry.Contact) bool { return r.AsksToErase(c.ID, c.ROID) }) {
+func erasureRequestsOf(tx *store.ReadTx, who *mailbox.Customer) (all []*registry.PortalRequest) {
+	for _, r := range tx.PortalRequestsOf(tx.AddressKey(who.Main)) {
+		if slices.ContainsFunc(who.Contacts, func(c *registry.Contact) bool { return r.AsksToErase(c.ID, c.ROID) }) {
 			all = append(all, r)
 		}
 	}
@@ -153,9 +157,10 @@ func erasureRequestsOf(tx *store.ReadTx, who *customer) (all []*registry.PortalR
 
 func showErasure(v *visit) (*page, error) {
 	s := section{Text: v.texts("erasure.about"), Form: &form{Button: v.text("erasure.title"), IsHarmful: true}}
-	err := v.viewCustomer(func(tx *store.ReadTx, who *customer) error {
-		s.Text = append(s.Text, v.keptInvoices(v.customerIn(tx), who.contacts)...)
-		if slices.ContainsFunc(who.contacts, func(c *registry.Contact) bool { return len(tx.ContactUsers(c.ID, 1)) > 0 }) {
+	err := v.view(func(tx *store.ReadTx) error {
+		who := v.mailboxIn(tx).CustomerOf(v.contact)
+		s.Text = append(s.Text, v.keptInvoices(v.customerIn(tx), who.Contacts)...)
+		if slices.ContainsFunc(who.Contacts, func(c *registry.Contact) bool { return len(tx.ContactUsers(c.ID, 1)) > 0 }) {
 			s.Warning = v.text("erasure.in_use")
 		}
 		if asked := erasureRequestsOf(tx, who); len(asked) > 0 {
@@ -191,6 +196,13 @@ func answerErasure(v *visit, _ *fsmpb.Result) (*page, error) {
 
 func (v *visit) customerIn(tx *store.ReadTx) invoice.SiteCustomer {
 	return invoice.CustomerAt(tx, v.session.Address())
+}
+
+func (v *visit) mailboxIn(tx *store.ReadTx) mailbox.View { return mailbox.Of(tx, v.session.Address()) }
+
+// viewMailbox calls read, in a read transaction, with the view of the logged-in visitor.
+func (v *visit) viewMailbox(read func(mailbox.View) error) error {
+	return v.view(func(tx *store.ReadTx) error { return read(v.mailboxIn(tx)) })
 }
 
 // viewOwn calls read, in a read transaction, with access to the payments of the logged-in visitor.

@@ -7,38 +7,33 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/mailbox"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // detailsFields returns the fields for a customer's postal address and telephone number, with those required that
 // the TLDs of their names require. It fails if the site cannot edit the contact in the URL path.
-func (v *visit) detailsFields(tx *store.ReadTx, who *customer) ([]field, error) {
-	if !isEditable(tx, v.contact) {
+func (v *visit) detailsFields(m mailbox.View, who *mailbox.Customer) ([]field, error) {
+	if !m.IsEditable(v.contact) {
 		return nil, v.notFound()
 	}
 	var required []string
-	seen := map[registry.DomainName]bool{}
-	who.eachHeldName(tx, func(d *registry.Domain) bool {
-		if tld, found := tx.TLD(d.TLD); found && !seen[d.TLD] {
-			seen[d.TLD] = true
-			required = append(required, tld.Policy.RequiredFields...)
-		}
-		return len(seen) < len(tx.TLDs())
-	})
-	return v.addressFields(who.main, required), nil
+	for _, tld := range m.TLDsHeld(who) {
+		required = append(required, tld.Policy.RequiredFields...)
+	}
+	return v.addressFields(who.Main, required), nil
 }
 
 func showDetails(v *visit) (*page, error) {
 	s := section{Text: v.texts("details.about"), Form: &form{Button: v.text("site.save")}}
-	err := v.viewCustomer(func(tx *store.ReadTx, who *customer) (err error) {
-		free := who.those(func(c *registry.Contact) bool { return isChangeable(tx, c) })
-		locked := who.those(func(c *registry.Contact) bool { return !isChangeable(tx, c) })
-		s.Facts = facts(v.fact("data.names", strings.Join(v.namesUsing(tx, free...), ", ")))
-		if names := v.namesUsing(tx, locked...); len(names) > 0 {
+	err := v.viewCustomer(func(m mailbox.View, who *mailbox.Customer) (err error) {
+		free := who.Those(m.IsChangeable)
+		locked := who.Those(func(c *registry.Contact) bool { return !m.IsChangeable(c) })
+		s.Facts = facts(v.fact("data.names", strings.Join(v.namesUsing(m, free...), ", ")))
+		if names := v.namesUsing(m, locked...); len(names) > 0 {
 			s.Warning = v.text("details.locked", "names", strings.Join(names, ", "))
 		}
-		s.Form.Fields, err = v.detailsFields(tx, who)
+		s.Form.Fields, err = v.detailsFields(m, who)
 		return err
 	})
 	return v.dataPage("details.title", s), err
@@ -50,21 +45,21 @@ func showDetails(v *visit) (*page, error) {
 func changeDetails(v *visit) error {
 	var steps []step
 	var isAnyDone bool
-	err := v.viewCustomer(func(tx *store.ReadTx, who *customer) error {
-		fields, err := v.detailsFields(tx, who)
+	err := v.viewCustomer(func(m mailbox.View, who *mailbox.Customer) error {
+		fields, err := v.detailsFields(m, who)
 		if err != nil {
 			return err
 		}
-		v.contact = who.main // whose telephone number the form has shown
+		v.contact = who.Main // whose telephone number the form has shown
 		postal, voice, err := v.parsePerson(fields)
-		for _, c := range who.those(func(c *registry.Contact) bool { return isEditable(tx, c) }) {
+		for _, c := range who.Those(m.IsEditable) {
 			change := detailsChange(c, &postal, voice)
 			if change == nil {
 				isAnyDone = true
 				continue
 			}
 			s := step{Body: &eppxml.ContactUpdate{ID: string(c.ID), Chg: change}, Contact: c}
-			if names := v.namesUsing(tx, c); len(names) > 0 {
+			if names := v.namesUsing(m, c); len(names) > 0 {
 				s.Saved = v.text("details.saved", "names", strings.Join(names, ", "))
 			}
 			steps = append(steps, s)

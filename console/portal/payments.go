@@ -11,9 +11,9 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/query/invoice/pdf"
+	"cadastre/query/mailbox"
 	"cadastre/registry"
 	"cadastre/registry/idn"
-	"cadastre/store"
 )
 
 // maxRequestsListed bounds the payment requests on the page: ten years of a customer with twenty names.
@@ -179,19 +179,20 @@ func newQRCode(label string, rows [][]bool) *qrCode {
 func showPayment(v *visit) (*page, error) {
 	var s section
 	var cancellation []section
-	err := v.view(func(tx *store.ReadTx) error {
-		own := v.customerIn(tx)
+	err := v.viewMailbox(func(m mailbox.View) error {
+		own := m.Payments()
 		b := own.Bill(v.payment)
 		file := pathTo("payments", v.payment.Reference, "pdf")
 		s = v.billSection(v.payment, b)
 		if order := own.OrderInPlaceOf(v.payment, b); order != "" {
 			s.Warning = v.text("payments.ordered", "reference", order)
 		}
-		if application, found := tx.PortalRequest(v.payment.Application); found {
-			if withdrawal := v.withdrawalForm(tx, application); withdrawal != nil && application.Payment == v.payment.Reference {
+		for _, application := range m.Applications() {
+			if withdrawal := v.withdrawalForm(m, application); withdrawal != nil && application.Payment == v.payment.Reference {
 				cancellation = []section{{Text: v.texts("apply.withdraw_about"), Form: withdrawal}}
 			}
-		} else if own.CanCancel(v.payment) {
+		}
+		if v.payment.Application == "" && own.CanCancel(v.payment) {
 			cancellation = []section{{Text: v.texts("payments.cancel_about"), Form: &form{Button: v.text("payments.cancel"), IsHarmful: true}}}
 		}
 		if b.Due.IsPositive() {

@@ -45,7 +45,7 @@ func rules() []rule {
 	core := append(slices.Clip(state), "fsm/fsmpb", "fsm/core")
 	machine := append(slices.Clip(core), "fsm", "fsm/zone", "fsm/escrow", "fsm/mail", "fsm/billing", "fsm/privacy", "fsm/house")
 	services := slices.Concat(machine, []string{
-		"registry/policy/document", "zone", "zone/dnssec", "query/lookup", "query/namestate", "query/texts", "query/typed",
+		"registry/policy/document", "zone", "zone/dnssec", "query/lookup", "query/mailbox", "query/namestate", "query/texts", "query/typed",
 		"query/check", "query/contactcopy", "query/disclose", "query/events", "query/export", "query/history", "query/holds", "query/invoice", "query/ledger", "query/listing", "query/meter", "query/onboarding", "query/person", "query/report", "query/search",
 	})
 	with := func(base []string, more ...string) []string { return slices.Concat(base, more) }
@@ -92,6 +92,7 @@ func rules() []rule {
 		{"query/export", with(state, "query/disclose", "query/events", "query/ledger", "zone"), "a node and a backup give the same tables"},
 		{"query/person", machine, "who is one person is a guess, which the state machine must not reach"},
 		{"query/contactcopy", with(machine, "query/history", "query/invoice", "query/person"), "the copy for a person is the same on the command line and in the console"},
+		{"query/mailbox", with(machine, "query/contactcopy", "query/invoice", "query/namestate"), "what one address may see is decided below the site"},
 		{"query/report", with(types, "store", "query/listing"), "a report is made from the state alone, so that every node makes the same"},
 		{"query/invoice", with(machine, "query/listing", "query/invoice", "query/texts"), "an invoice is the same in the command line, the console, the API and a mail"},
 		{"query/onboarding", state, "the checklist is the same on the command line, in the console and in the API"},
