@@ -8,6 +8,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
+	"cadastre/query/typed"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/registry/money"
@@ -112,19 +113,19 @@ func showSearch(v *visit) (*page, error) {
 // searchedNames returns the name that the visitor typed. If they typed a single label, it returns
 // that label under each TLD that takes applications.
 func (v *visit) searchedNames() (names []registry.DomainName, err error) {
-	typed, err := v.nameIn("q", hostIn(v.value("q")))
+	searched, err := v.nameIn("q", typed.HostIn(v.value("q")))
 	if err != nil {
 		return nil, err
 	}
-	isRegistrable := slices.ContainsFunc(v.tlds, func(tld *registry.TLD) bool { return tld.Name == typed.Parent() })
-	if typed.FirstLabel() == "www" && typed.Labels() > 1 && !isRegistrable {
-		typed = typed.Parent()
+	isRegistrable := slices.ContainsFunc(v.tlds, func(tld *registry.TLD) bool { return tld.Name == searched.Parent() })
+	if searched.FirstLabel() == "www" && searched.Labels() > 1 && !isRegistrable {
+		searched = searched.Parent()
 	}
-	if typed.Labels() > 1 {
-		return []registry.DomainName{typed}, nil
+	if searched.Labels() > 1 {
+		return []registry.DomainName{searched}, nil
 	}
 	for _, tld := range v.tlds {
-		names = append(names, typed+"."+tld.Name)
+		names = append(names, searched+"."+tld.Name)
 	}
 	return names, nil
 }
@@ -212,17 +213,13 @@ func apply(v *visit) error {
 	if err != nil {
 		return err
 	}
-	if err := v.checkEntries([]field{v.termField(o)}); err != nil {
+	holder, errHolder := v.parseHolder(o.tld)
+	address, errAddress := v.parseAddress("email")
+	if err := allWrong(v.checkEntry(v.termField(o)), errHolder, errAddress); err != nil {
 		return err
 	}
-	years, _ := strconv.Atoi(v.value("years")) // checkEntries has made sure that it is one of the options
-	request := &fsmpb.PortalRequest{Name: string(name), Years: uint32(years)}
-	if request.Holder, err = v.parseHolder(o.tld); err != nil {
-		return err
-	}
-	if request.Address, err = v.parseAddress("email"); err != nil {
-		return err
-	}
+	years, _ := strconv.Atoi(v.value("years")) // checkEntry has made sure that it is one of the options
+	request := &fsmpb.PortalRequest{Name: string(name), Years: uint32(years), Holder: holder, Address: address}
 	return v.request(registry.RequestApplication, request)
 }
 

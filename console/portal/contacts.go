@@ -70,17 +70,16 @@ func changeContacts(v *visit) error {
 }
 
 func (v *visit) newContact() (*eppxml.ContactCreate, error) {
-	postal, voice, err := v.parsePerson(v.newContactFields())
-	if err != nil {
+	postal, voice, errPerson := v.parsePerson(slices.DeleteFunc(v.newContactFields(), func(f field) bool { return f.Type == "email" }))
+	email, errEmail := v.parseAddress("email")
+	if !unicode15.IsASCII(email) { // EPP does not allow such an address as a contact's primary one
+		errEmail = v.invalid("email", "contacts.email_ascii")
+	}
+	if err := allWrong(errPerson, errEmail); err != nil {
 		return nil, err
 	}
-	create := &eppxml.ContactCreate{ID: "w" + strings.ToLower(v.reference("contact")), PostalInfos: []eppxml.PostalInfo{postal}, AuthInfo: &eppxml.AuthInfo{}}
-	if create.Email, err = v.parseAddress("email"); err != nil {
-		return nil, err
-	}
-	// EPP does not allow a non-ASCII address as a contact's primary address
-	if !unicode15.IsASCII(create.Email) {
-		return nil, v.invalid("email", "contacts.email_ascii")
+	create := &eppxml.ContactCreate{
+		ID: "w" + strings.ToLower(v.reference("contact")), PostalInfos: []eppxml.PostalInfo{postal}, Email: email, AuthInfo: &eppxml.AuthInfo{},
 	}
 	if voice != "" {
 		create.Voice = &eppxml.Phone{Number: voice}

@@ -18,6 +18,8 @@ type failure struct {
 	Field, Text string
 	// Rule says what a rule of the registry demands.
 	Rule string
+	// Others are those of the form's other fields.
+	Others []*failure
 	// isRateLimit is set if the request was not looked at, because its network has sent too many.
 	isRateLimit bool
 }
@@ -43,6 +45,28 @@ func isOutcomeUnknown(err error) bool {
 func (v *visit) invalid(field, key string, pairs ...string) error {
 	return &failure{Status: http.StatusUnprocessableEntity, Field: field, Text: v.text(key, pairs...)}
 }
+
+// allWrong combines the errors about several fields, so that the visitor can correct all at once. An
+// error of any other kind is returned alone.
+func allWrong(errs ...error) error {
+	var wrong []*failure
+	for _, err := range errs {
+		if f, is := errors.AsType[*failure](err); is && f.Field != "" {
+			wrong = append(wrong, f.All()...)
+		} else if err != nil {
+			return err
+		}
+	}
+	if len(wrong) == 0 {
+		return nil
+	}
+	first := *wrong[0]
+	first.Others = wrong[1:]
+	return &first
+}
+
+// All returns the failure and its Others.
+func (f *failure) All() []*failure { return append([]*failure{f}, f.Others...) }
 
 // failureOf turns an error into what a visitor may be told about it. It does not say why a name is
 // locked, because the reason may be a case against its holder.
@@ -139,7 +163,9 @@ func (p *page) showFailure(v *visit, f *failure) {
 			} else if field.Type != "hidden" && v.r.PostForm.Has(field.Name) {
 				field.Value = v.r.PostForm.Get(field.Name)
 			}
-			field.IsInvalid = field.Name == f.Field
+			if at := slices.IndexFunc(f.All(), func(wrong *failure) bool { return wrong.Field == field.Name }); at >= 0 {
+				field.Problem = f.All()[at].Text
+			}
 		}
 	}
 }

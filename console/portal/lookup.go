@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"strings"
 
 	"cadastre/query/lookup"
+	"cadastre/query/typed"
 	"cadastre/registry"
 )
 
@@ -93,19 +93,16 @@ func (v *visit) lookupPage(name registry.DomainName, isAddress bool) (*page, err
 // lookedUpName parses the name that the visitor typed. They may also paste a URL or an e-mail
 // address, and isAddress is then true.
 func (v *visit) lookedUpName() (name registry.DomainName, isAddress bool, err error) {
-	typed := v.value("name")
+	text := v.value("name")
 	switch {
-	case typed == "":
+	case text == "":
 		return "", false, v.invalid("name", "error.missing", "label", v.text("search.name"))
-	case len(typed) > maxLookupBytes:
+	case len(text) > maxLookupBytes:
 		return "", false, v.invalid("name", "error.text", "label", v.text("search.name"))
 	}
-	host := cmp.Or(hostIn(typed), typed)
-	if decoded, err := url.PathUnescape(host); err == nil {
-		host = strings.ToValidUTF8(decoded, "\uFFFD")
-	}
+	host := cmp.Or(typed.HostIn(text), text)
 	name, err = v.nameIn("name", host)
-	return name, host != typed, err
+	return name, host != text, err
 }
 
 // notRegistered says why the name has no data, whether it is available, and what to look up instead.

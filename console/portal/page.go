@@ -90,12 +90,14 @@ type form struct {
 
 type field struct {
 	Name, Label, Hint, Value, Placeholder string
-	// Type is the type attribute of an input element, or "textarea". It is empty for text. The type
+	// Type is the type attribute of an input element, "textarea" or "country". It is empty for text. The type
 	// "email" is rendered as text with a keyboard for addresses, because browsers refuse
 	// internationalised addresses. Complete is the autocomplete attribute.
-	Type, Complete        string
-	Options               []option
-	IsRequired, IsInvalid bool
+	Type, Complete string
+	Options        []option
+	IsRequired     bool
+	// Problem says what is wrong with the entry.
+	Problem string
 	// IsName is set if the value has domain names.
 	IsName bool
 	// IsChecked and Links are for a checkbox. The links stand before it.

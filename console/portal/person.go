@@ -1,6 +1,7 @@
 package portal
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -9,6 +10,8 @@ import (
 	"cadastre/epp/orders"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
+	"cadastre/query/listing"
+	"cadastre/query/typed"
 	"cadastre/registry"
 )
 
@@ -29,7 +32,7 @@ func (v *visit) addressFields(c *registry.Contact, required []string) []field {
 		v.personField("postal_code", "postal-code", p.PostalCode, slices.Contains(required, "postal_code")),
 		v.personField("city", "address-level2", p.City, true),
 		v.personField("state", "address-level1", p.StateProvince, slices.Contains(required, "state")),
-		v.personField("country", "country", p.CountryCode, true),
+		v.countryField("country", "country", p.CountryCode),
 		v.personField("voice", "tel", strings.Replace(c.Voice.Number, ".", " ", 1), slices.Contains(required, "voice")),
 	}
 	fields[6].Hint, fields[7].Hint, fields[7].Type = v.text("person.country_hint"), v.text("person.voice_hint"), "tel"
@@ -42,6 +45,18 @@ func (v *visit) personField(name, complete, value string, isRequired bool) field
 	if !isRequired {
 		f.Label = v.text("site.optional", "label", f.Label)
 	}
+	return f
+}
+
+// countryField offers all countries, in the order of their names in the visitor's language.
+func (v *visit) countryField(name, complete, code string) field {
+	f := v.personField(name, complete, code, true)
+	f.Type = "country"
+	for _, country := range registry.ContactCountries() {
+		f.Options = append(f.Options, option{country, v.locale().Country(country)})
+	}
+	listing.SortAsWritten(listing.NewAlphabet(v.language), f.Options, func(o option) string { return o.Label })
+	f.Options = slices.Insert(f.Options, 0, option{"", v.text("servers.ds_choose")})
 	return f
 }
 
@@ -72,37 +87,70 @@ func (v *visit) holderFields(tld *registry.TLD) []field {
 		for _, name := range registry.IdentityTypes() {
 			kinds.Options = append(kinds.Options, option{name, v.text("identity." + name)})
 		}
-		fields = append(fields, kinds, v.personField("id_country", "", "", true), v.personField("id_number", "", "", true))
+		fields = append(fields, kinds, v.countryField("id_country", "", ""), v.personField("id_number", "", "", true))
 	}
 	for i := range fields {
-		if strings.HasSuffix(fields[i].Name, "country") && len(p.RegistrantCountries) == 1 {
+		if fields[i].Type == "country" && len(p.RegistrantCountries) == 1 {
 			fields[i].Value = p.RegistrantCountries[0]
 		}
 	}
 	return fields
 }
 
-// checkEntries validates the submitted values of the fields. It refuses a value that is missing,
-// too long, or not among the field's options.
+// checkEntries validates the submitted values of the fields, and refuses all wrong ones at once.
 func (v *visit) checkEntries(fields []field) error {
+	var wrong []error
 	for _, f := range fields {
-		longest := maxLineChars
-		if f.Name == "postal_code" {
-			longest = maxPostalCodeChars
-		}
-		switch value := v.value(f.Name); {
-		case value == "" && f.IsRequired, f.Options != nil && !slices.ContainsFunc(f.Options, func(o option) bool { return o.Value == value }):
-			return v.invalid(f.Name, "error.missing", "label", f.Label)
-		case f.Name == "voice":
-			// not checked here: address books put invisible marks around a number, and the number's
-			// parser drops them
-		case utf8.RuneCountInString(value) > longest || strings.ContainsFunc(value, registry.IsDeceptive):
-			return v.invalid(f.Name, "error.text", "label", f.Label)
-		case strings.HasSuffix(f.Name, "country") && !registry.IsContactCountry(v.locale().CountryCode(value)):
+		wrong = append(wrong, v.checkEntry(f))
+	}
+	return allWrong(wrong...)
+}
+
+// checkEntry refuses a value that is missing, too long, not of the field's type, or not among its options.
+func (v *visit) checkEntry(f field) (err error) {
+	longest := maxLineChars
+	if f.Name == "postal_code" {
+		longest = maxPostalCodeChars
+	}
+	switch value := v.value(f.Name); {
+	case value == "" && f.IsRequired:
+		return v.invalid(f.Name, "error.missing", "label", f.Label)
+	case utf8.RuneCountInString(value) > longest || strings.ContainsFunc(value, registry.IsDeceptive):
+		return v.invalid(f.Name, "error.text", "label", f.Label)
+	case f.Type == "tel":
+		_, err = v.parsePhone(f.Name)
+	case f.Type == "country":
+		if v.country(f.Name) == "" {
 			return v.invalid(f.Name, "error.country")
 		}
+	case f.Options != nil && !slices.ContainsFunc(f.Options, func(o option) bool { return o.Value == value }):
+		return v.invalid(f.Name, "error.missing", "label", f.Label)
 	}
-	return nil
+	return err
+}
+
+// country returns the code of the country in a field, "" if it has none.
+func (v *visit) country(field string) string {
+	code, _ := typed.Country(v.value(field), v.locale())
+	return code
+}
+
+// parsePhone reads a telephone number, which may be one of the form's country. The number that the
+// contact has is never refused.
+func (v *visit) parsePhone(field string) (string, error) {
+	text := v.value(field)
+	if whole, _ := registry.ParsePhoneNumber(text); text == "" || (v.contact != nil && whole != "" && whole == v.contact.Voice.Number) {
+		return whole, nil
+	}
+	number, err := typed.Phone(text, v.country("country"))
+	switch wrong, isWrong := errors.AsType[*typed.Error](err); {
+	case !isWrong:
+		return number, nil
+	case wrong.Problem == typed.Ambiguous:
+		return "", v.invalid(field, "error.voice_doubt")
+	default:
+		return "", v.invalid(field, "error.voice")
+	}
 }
 
 // parsePerson reads the entries of personFields or addressFields.
@@ -110,40 +158,33 @@ func (v *visit) parsePerson(fields []field) (postal eppxml.PostalInfo, voice str
 	if err := v.checkEntries(fields); err != nil {
 		return postal, "", err
 	}
-	if typed := v.value("voice"); typed != "" {
-		if voice, err = registry.ParsePhoneNumber(typed); err != nil {
-			return postal, "", v.invalid("voice", "error.voice")
-		}
-		isUnchanged := v.contact != nil && v.contact.Voice.Number == voice
-		if !isUnchanged && registry.PhoneNumberDoubt(typed) != "" {
-			return postal, "", v.invalid("voice", "error.voice_doubt")
-		}
-	}
+	voice, err = v.parsePhone("voice")
 	street := slices.DeleteFunc([]string{v.value("street"), v.value("street2"), v.value("street3")}, func(line string) bool { return line == "" })
 	return orders.WithPostalType(eppxml.PostalInfo{Name: v.value("person"), Org: v.value("org"), Addr: eppxml.PostalAddr{
-		Street: street, City: v.value("city"), SP: v.value("state"), PC: v.value("postal_code"), CC: v.locale().CountryCode(v.value("country")),
-	}}), voice, nil
+		Street: street, City: v.value("city"), SP: v.value("state"), PC: v.value("postal_code"), CC: v.country("country"),
+	}}), voice, err
 }
 
 // parseHolder reads the entries of holderFields.
 func (v *visit) parseHolder(tld *registry.TLD) (*fsmpb.PortalHolder, error) {
 	p, voice, err := v.parsePerson(v.holderFields(tld))
-	if err != nil {
+	isAskedFor := slices.Contains(tld.Policy.RequiredFields, "org")
+	if !isAskedFor && v.value("kind") == string(registry.ContactOrganisation) && v.value("org") == "" {
+		err = allWrong(v.invalid("org", "error.org"), err)
+	}
+	if err := allWrong(err, v.checkTerms(tld)); err != nil {
 		return nil, err
 	}
 	h := &registry.Holder{Voice: registry.Phone{Number: voice}, Kind: registry.ContactKind(v.value("kind")), Postal: registry.PostalInfo{
 		Type: p.Type, Name: p.Name, Organization: p.Org, Street: p.Addr.Street,
 		City: p.Addr.City, StateProvince: p.Addr.SP, PostalCode: p.Addr.PC, CountryCode: p.Addr.CC,
 	}}
-	if h.Kind == registry.ContactOrganisation && p.Org == "" {
-		return nil, v.invalid("org", "error.org")
-	}
 	if tld.Policy.RequireRegistrantID {
-		h.Identity = registry.IdentityNumber{Type: v.value("id_type"), Country: v.locale().CountryCode(v.value("id_country")), Number: v.value("id_number")}
+		h.Identity = registry.IdentityNumber{Type: v.value("id_type"), Country: v.country("id_country"), Number: v.value("id_number")}
 	}
 	holder := house.HolderToProto(h)
 	holder.TermsVersion = tld.Policy.PortalTermsVersion
-	return holder, v.checkTerms(tld)
+	return holder, nil
 }
 
 // postalOf returns the contact's localised postal information, or else the only form that it has.

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/typed"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -39,21 +40,19 @@ func showReport(v *visit) (*page, error) {
 
 func sendReport(v *visit) error {
 	_, category, details, reporter := v.reportFields()
-	name, err := v.reportedName()
-	if err != nil {
-		return err
-	}
-	if err := v.checkEntries([]field{category, reporter}); err != nil {
-		return err
-	}
-	text := registry.PlainLines(v.r.PostFormValue(details.Name))
+	name, errName := v.reportedName()
+	text := registry.PlainLines(typed.Text(v.r.PostFormValue(details.Name)))
+	var errText error
 	switch {
 	case text == "":
-		return v.invalid(details.Name, "error.missing", "label", details.Label)
+		errText = v.invalid(details.Name, "error.missing", "label", details.Label)
 	case utf8.RuneCountInString(text) > registry.MaxAbuseDetailsChars || strings.ContainsFunc(strings.ReplaceAll(text, "\n", ""), registry.IsDeceptive):
-		return v.invalid(details.Name, "report.bad_details", "most", strconv.Itoa(registry.MaxAbuseDetailsChars))
+		errText = v.invalid(details.Name, "report.bad_details", "most", strconv.Itoa(registry.MaxAbuseDetailsChars))
 	}
-	err = v.propose(&fsmpb.Command{Body: &fsmpb.Command_AbuseReportAdd{AbuseReportAdd: &fsmpb.AbuseReportAdd{
+	if err := allWrong(errName, v.checkEntry(category), errText, v.checkEntry(reporter)); err != nil {
+		return err
+	}
+	err := v.propose(&fsmpb.Command{Body: &fsmpb.Command_AbuseReportAdd{AbuseReportAdd: &fsmpb.AbuseReportAdd{
 		Name: string(name), Category: v.value(category.Name), Details: text, Reporter: v.value(reporter.Name),
 	}}})
 	if errors.Is(err, registry.CodeParameterPolicy) {
@@ -71,24 +70,10 @@ func showReported(v *visit) (*page, error) {
 	return v.message("report.done", "report.done_text", "id", v.receipt.Get("id"), "name", v.receipt.Get("name")), nil
 }
 
-// hostIn returns the host name in typed text, which may be a pasted URL or e-mail address.
-func hostIn(text string) string {
-	// security teams write dots this way to keep addresses from becoming links
-	host := strings.ReplaceAll(text, "[.]", ".")
-	if _, rest, isURL := strings.Cut(host, "://"); isURL {
-		host = rest
-	}
-	if end := strings.IndexAny(host, "/?#"); end >= 0 {
-		host = host[:end]
-	}
-	host, _, _ = strings.Cut(host[strings.LastIndex(host, "@")+1:], ":")
-	return host
-}
-
 // reportedName returns the registered domain that the visitor typed, or that the typed name is
 // under.
 func (v *visit) reportedName() (registered registry.DomainName, err error) {
-	name, err := v.nameIn("name", hostIn(v.value("name")))
+	name, err := v.nameIn("name", typed.HostIn(v.value("name")))
 	if err != nil {
 		return "", err
 	}

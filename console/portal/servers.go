@@ -8,6 +8,7 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
+	"cadastre/query/typed"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/registry/policy"
@@ -46,23 +47,23 @@ func showServers(v *visit) (*page, error) {
 
 // parseServers reads names, each followed by its addresses.
 func (v *visit) parseServers() (servers []registry.HostAttribute, err error) {
-	for _, word := range strings.FieldsFunc(v.value("servers"), func(r rune) bool { return r == ' ' || r == ',' || r == ';' }) {
-		if address, err := netip.ParseAddr(word); err == nil && len(servers) > 0 && address.Zone() == "" {
-			last := &servers[len(servers)-1]
-			last.Addresses = append(last.Addresses, address)
-			continue
+	servers, err = typed.Servers(v.value("servers"))
+	if wrong, isWrong := errors.AsType[*typed.Error](err); isWrong {
+		if wrong.Problem == typed.BadAddress {
+			return nil, v.invalid("servers", "servers.not_address", "address", wrong.Text)
 		}
-		name, err := v.nameIn("servers", word)
-		if err != nil {
+		if _, err := v.nameIn("servers", wrong.Text); err != nil {
 			return nil, err
 		}
-		if registry.CheckHostName("ns", name) != nil && !slices.Contains(v.domain.NameServers, name) {
-			return nil, v.invalid("servers", "servers.not_host", "name", word)
+		return nil, v.invalid("servers", "servers.not_host", "name", wrong.Text)
+	}
+	for i, s := range servers {
+		if registry.CheckHostName("ns", s.Name) != nil && !slices.Contains(v.domain.NameServers, s.Name) {
+			return nil, v.invalid("servers", "servers.not_host", "name", string(s.Name))
 		}
-		if slices.ContainsFunc(servers, func(s registry.HostAttribute) bool { return s.Name == name }) {
-			return nil, v.invalid("servers", "servers.twice", "name", word)
+		if slices.ContainsFunc(servers[:i], func(earlier registry.HostAttribute) bool { return earlier.Name == s.Name }) {
+			return nil, v.invalid("servers", "servers.twice", "name", string(s.Name))
 		}
-		servers = append(servers, registry.HostAttribute{Name: name})
 	}
 	if len(servers) == 0 && v.value("servers") != "" {
 		return nil, v.invalid("servers", "servers.not_host", "name", v.value("servers"))
@@ -182,7 +183,8 @@ func (v *visit) parseSigners() ([]string, error) {
 	if v.value("records") == "" {
 		return nil, nil
 	}
-	signers, err := orders.ParseSigners(v.tld, v.domain.Name, strings.ToValidUTF8(v.r.Form.Get("records"), "\uFFFD"))
+	records := typed.Signers(strings.ToValidUTF8(v.r.Form.Get("records"), "\uFFFD"), v.tld.Policy.KeyDataInterface)
+	signers, err := orders.ParseSigners(v.tld, v.domain.Name, records)
 	switch refused, isRefused := errors.AsType[*registry.Error](err); {
 	case !isRefused:
 		return signers, err

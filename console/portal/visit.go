@@ -13,6 +13,7 @@ import (
 	"cadastre/fsm/house"
 	"cadastre/query/invoice"
 	"cadastre/query/texts"
+	"cadastre/query/typed"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/registry/money"
@@ -118,9 +119,9 @@ func (v *visit) price(amount money.Amount, currency string) string {
 func (v *visit) date(at time.Time) string { return v.locale().LongDate(at) }
 
 // value returns the value of a form field as one line, with each run of white space reduced to a
-// single space.
+// single space, and without direction marks.
 func (v *visit) value(name string) string {
-	return strings.Join(strings.Fields(strings.ToValidUTF8(v.r.Form.Get(name), "\uFFFD")), " ")
+	return strings.Join(strings.Fields(typed.Text(strings.ToValidUTF8(v.r.Form.Get(name), "\uFFFD"))), " ")
 }
 
 // parseName parses the value of a form field as a domain name.
@@ -129,7 +130,7 @@ func (v *visit) parseName(field string) (registry.DomainName, error) {
 }
 
 func (v *visit) nameIn(field, text string) (registry.DomainName, error) {
-	name, err := registry.ParseTypedName(text)
+	name, err := typed.Name(text)
 	if err != nil && idn.HasLongLabel(text) {
 		return "", v.invalid(field, "error.name_long", "name", text)
 	}
@@ -140,7 +141,7 @@ func (v *visit) nameIn(field, text string) (registry.DomainName, error) {
 }
 
 func (v *visit) parseAddress(field string) (string, error) {
-	address, err := registry.ParseTypedMailAddress(v.value(field))
+	address, err := typed.MailAddress(v.value(field))
 	if err != nil {
 		return "", v.invalid(field, "error.email")
 	}

@@ -103,9 +103,9 @@ func (m *importer) prepareEmail(r *record) {
 	}
 }
 
-// preparePhones converts numbers such as +49 221 1234-5 and +492211234 to EPP's form. A number
-// whose country cannot be determined is dropped and reported, which is better than refusing its
-// object.
+// preparePhones converts numbers such as +49 221 1234-5 and +492211234 to EPP's form. One that
+// the map does not explain is read as it is dialled in the country of the address. A number that is
+// still unclear is dropped and reported, which is better than refusing its object.
 func (m *importer) preparePhones(r *record, numbers ...*string) {
 	for _, number := range numbers {
 		if number == nil || *number == "" {
@@ -113,6 +113,11 @@ func (m *importer) preparePhones(r *record, numbers ...*string) {
 		}
 		whole, doubt := m.wholePhone(r, *number)
 		written, err := registry.ParsePhoneNumber(whole)
+		if err != nil {
+			if written, err = m.phones.Read(*number, r.country(m.defaults)); err == nil {
+				m.note(r, "its number %.*q becomes %s", maxQuotedChars, *number, written)
+			}
+		}
 		if err != nil {
 			m.loseNamed(lossPhone, r, "without the number %.*q, which is not of the form +49.2211234 (RFC 5733 section 2.5)", maxQuotedChars, *number)
 		} else if doubt = cmp.Or(registry.PhoneNumberDoubt(whole), doubt); doubt != "" {

@@ -24,6 +24,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/linesort"
+	"cadastre/query/typed"
 	"cadastre/registry"
 	"cadastre/zone"
 )
@@ -99,6 +100,7 @@ type importer struct {
 	err      error
 	blockers []string
 	files    []string
+	phones   typed.Phones
 	// ranks has the place of each deposit in the order of time, starting at 1. It is 0 for a
 	// deposit that is not used.
 	ranks []int

@@ -65,8 +65,8 @@ func withoutPostalForm(field string) string {
 	return strings.TrimSuffix(strings.TrimSuffix(field, "_int"), "_loc")
 }
 
-// isDomestic reports whether no address of a contact or registrar is outside the default country.
-func (r *record) isDomestic(defaults map[string]string) bool {
+// countries returns those in the addresses of a contact or a registrar.
+func (r *record) countries() []string {
 	countries := []string{r.GetRegistrar().GetPublic().GetCountryCode()}
 	for _, p := range r.GetContact().GetPostal() {
 		// a longer code gets the contact refused anyway, and should not count against its numbers
@@ -74,7 +74,24 @@ func (r *record) isDomestic(defaults map[string]string) bool {
 			countries = append(countries, p.GetCountryCode())
 		}
 	}
-	return !slices.ContainsFunc(countries, func(c string) bool { return c != "" && c != defaults["country_code"] })
+	return slices.Compact(slices.DeleteFunc(countries, func(c string) bool { return c == "" }))
+}
+
+// country returns the one country of all addresses, the default one if they have none, and "" if they differ.
+func (r *record) country(defaults map[string]string) string {
+	switch countries := r.countries(); len(countries) {
+	case 0:
+		return defaults["country_code"]
+	case 1:
+		return countries[0]
+	default:
+		return ""
+	}
+}
+
+// isDomestic reports whether no address of a contact or registrar is outside the default country.
+func (r *record) isDomestic(defaults map[string]string) bool {
+	return !slices.ContainsFunc(r.countries(), func(c string) bool { return c != defaults["country_code"] })
 }
 
 // wholeIdentity adds the default type and country to the bare number of a domestic contact.

@@ -23,7 +23,7 @@ func TestMapTranslatesValuesAndCompletesNumbers(t *testing.T) {
 }
 
 func TestMapDecidesAboutLeadingZeros(t *testing.T) {
-	for trunk, number := range map[string]string{"trunk_prefix='0'": "+49.30123456", "trunk_prefix=''": "+49.030123456", "": ""} {
+	for trunk, number := range map[string]string{"trunk_prefix='0'": "+49.30123456", "trunk_prefix=''": "+49.030123456", "": "+49.30123456"} {
 		w := newWorld(t, date("2027-03-01"))
 		w.take(&migration.Tables{
 			Contacts: writeFile(t, "c.csv", localHeadings+"c-one,acme,A,B,a@b.test,,,(030) 123456,\n"),
@@ -64,6 +64,15 @@ func TestDoubledCallingCodeIsALoss(t *testing.T) {
 }
 
 const ukrainianMap = "[defaults]\ncountry_code='UA'\ncalling_code='380'\ntrunk_prefix='0'\nidentity_type='national'\n"
+
+func TestNumbersAreReadAsTheirCountryDialsThem(t *testing.T) {
+	w := newWorld(t, date("2027-03-01"))
+	w.take(&migration.Tables{
+		Contacts: writeFile(t, "c.csv", localHeadings+"c-one,acme,A,B,a@b.test,,,0021671200301,\nc-two,acme,A,B,a@b.test,,,06-12345678,NL\n"),
+		Map:      writeFile(t, "map.toml", "[defaults]\ncountry_code='TN'\ncalling_code='216'\nphone_digits='8'\ntrunk_prefix=''\n"),
+	}, migration.Options{}, `its number "06-12345678" becomes +31.612345678`)
+	want(t, "+216.71200301 +31.612345678", w.contact("c-one").Voice.Number, w.contact("c-two").Voice.Number)
+}
 
 func TestDoubtfulPhoneIsALoss(t *testing.T) {
 	w := newWorld(t, date("2027-03-01"))

@@ -53,7 +53,7 @@ func isRecords(text string) bool {
 }
 
 var (
-	recordLabel = regexp.MustCompile(`(?i)(?:^|[\s,;|])(?:/\s+)?"?(key[ _-]?(?:tag|id)|digest[ _-]?(?:type|algorithm)|algorithm|digest|flags|protocol|` +
+	recordLabel = regexp.MustCompile(`(?im)(?:^|[\s,;|])(?:/\s+)?"?(key[ _-]?(?:tag|id)|digest[ _-]?(?:type|algorithm)|algorithm|digest|flags|protocol|` +
 		`public[ _-]?key|ds[ _-]?record)"?(?:\s*[:=]|[ \t]|\r?\n)`)
 	digestName    = regexp.MustCompile(`(?i)(^|\s)SHA-?(1|256|384)(\s|$)`)
 	leadingNumber = regexp.MustCompile(`^(\d+)(?:$|\s*[(:]|\s+[^\d\s])|\((\d+)\)$`)

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"unicode"
 
+	"golang.org/x/text/width"
+
 	"cadastre/registry"
 )
 
@@ -85,8 +87,6 @@ func Text(text string) string {
 func plain(text string) string {
 	return strings.Join(strings.Fields(strings.Map(func(r rune) rune {
 		switch {
-		case r >= '\uff01' && r <= '\uff5e': // the wide forms of East Asian keyboards
-			return r - '\uff01' + '!'
 		case r >= '\u0660' && r <= '\u0669':
 			return r - '\u0660' + '0'
 		case r >= '\u06f0' && r <= '\u06f9':
@@ -98,7 +98,7 @@ func plain(text string) string {
 		default:
 			return r
 		}
-	}, Text(text))), " ")
+	}, width.Fold.String(Text(text)))), " ")
 }
 
 func isDigits(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }

@@ -13,7 +13,6 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/shellword"
 	"cadastre/registry"
-	"cadastre/registry/policy/document"
 )
 
 func newFeeCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -106,7 +105,7 @@ func setAmount(ctx context.Context, client *cli.Client, book *fsmpb.BillingBook,
 	if err != nil {
 		return err
 	}
-	if book.AmountMinor, err = document.ParseAmount(text, currency); err != nil {
+	if book.AmountMinor, err = cli.ParseAmount(text, currency); err != nil {
 		return &cli.UsageError{Reason: fmt.Sprintf("--amount: %v", err)}
 	}
 	if book.GetAmountMinor() <= 0 {

@@ -13,6 +13,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
+	"cadastre/query/typed"
 	"cadastre/registry"
 )
 
@@ -105,12 +106,12 @@ This needs the role support.`,
 		Example: "  cadastre billing request mueller.example --years 2",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			for _, typed := range args {
-				name, err := registry.ParseTypedName(typed)
+			for _, text := range args {
+				name, err := cli.ParseName(text)
 				if err != nil {
 					return &cli.UsageError{Reason: err.Error()}
 				}
-				request.Names = append(request.Names, string(name))
+				request.Names = append(request.Names, name)
 			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
 				result, err := client.Commit(ctx, &fsmpb.Command{Body: &fsmpb.Command_BillingRequest{BillingRequest: request}})
@@ -191,7 +192,12 @@ func withRequestBooking(a *cli.App, flags *cli.ConnFlags, isRepayment bool, cmd 
 					return err
 				}
 			}
-			command, err := r.Booking(book, amount, isRepayment)
+			currency := cmp.Or(book.GetCurrency(), r.Currency)
+			read, err := typed.Amount(amount, currency)
+			if err != nil {
+				return &cli.UsageError{Reason: fmt.Sprintf("--amount: %v", err)}
+			}
+			command, err := r.Booking(book, read.Format(currency), isRepayment)
 			if err != nil {
 				return &cli.UsageError{Reason: err.Error()}
 			}

@@ -14,6 +14,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
+	"cadastre/query/typed"
 )
 
 const paymentReasonHelp = "reason, recorded in the audit log; put no payer's name here"
@@ -100,7 +101,15 @@ Each share keeps the bank's day, and the rest of the payment waits. Give the sha
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return withPayment(cmd, flags, args[0], func(ctx context.Context, client *cli.Client, p *invoice.BankPayment) error {
-			command, err := p.Division(args[1:], differsFrom)
+			var shares []string
+			for _, text := range args[1:] {
+				share, err := typed.Share(text, p.Currency)
+				if err != nil {
+					return err
+				}
+				shares = append(shares, share)
+			}
+			command, err := p.Division(shares, differsFrom)
 			if err != nil {
 				return err
 			}

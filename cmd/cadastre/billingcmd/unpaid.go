@@ -8,6 +8,7 @@ import (
 
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/query/invoice"
+	"cadastre/query/typed"
 	"cadastre/registry/money"
 )
 
@@ -32,7 +33,11 @@ It is taken from the customer's credit, if there is any.`,
 			if err != nil {
 				return err
 			}
-			command, err := r.Waiver(amount)
+			read, err := typed.Amount(amount, r.Currency)
+			if err != nil {
+				return fmt.Errorf("--amount: %w", err)
+			}
+			command, err := r.Waiver(read.Format(r.Currency))
 			if err != nil {
 				return err
 			}

@@ -12,15 +12,33 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"cadastre/query/typed"
 	"cadastre/registry"
-	"cadastre/zone"
 )
 
-// ParseName returns the canonical form of a domain or host name that somebody typed: labels
-// that are not ASCII become A-labels.
+// ParseName returns the canonical form of a domain or host name that somebody typed, also as a URL:
+// labels that are not ASCII become A-labels. No preview follows, so it keeps "www.".
 func ParseName(text string) (string, error) {
-	name, err := registry.ParseTypedName(text)
+	if name, err := typed.Name(text); err == nil {
+		return string(name), nil
+	}
+	name, err := registry.ParseTypedName(text) // its refusal names the rule
 	return string(name), err
+}
+
+// ParseAmount is typed.Amount for the fields of commands.
+func ParseAmount(text, currency string) (minor int64, err error) {
+	amount, err := typed.Amount(text, currency)
+	return amount.Minor(), err
+}
+
+// ParseDay reads the day that a flag gives.
+func ParseDay(flag, text string) (time.Time, error) {
+	day, err := typed.Day(text)
+	if err != nil {
+		return day, &UsageError{fmt.Sprintf("--%s: %v", flag, err)}
+	}
+	return day, nil
 }
 
 // ParseKey is ParseName for an argument that may also be the id of a contact, which is ASCII.
@@ -75,11 +93,11 @@ func ParseRole(s string) (registry.NodeRole, error) {
 // DSFormat is how the flags write a DS record: as zone files do.
 const DSFormat = "'KEYTAG ALGORITHM DIGESTTYPE DIGEST'"
 
-// ParseDS parses DS records in the form of a zone file. name is their domain, or empty if they are
-// for many domains.
+// ParseDS parses DS records as zone files or providers show them. name is their domain, or empty if they
+// are for many domains.
 func ParseDS(flag, name string, values []string) ([]registry.DelegationSigner, error) {
 	domain, _ := registry.ParseTypedName(name) // An invalid name is refused by the command itself.
-	records, err := zone.ParseDS(domain, values...)
+	records, err := typed.DS(domain, values...)
 	if refused, isRefused := errors.AsType[*registry.Error](err); isRefused {
 		reason := refused.Reason
 		if refused.Code == registry.CodeParameterSyntax {

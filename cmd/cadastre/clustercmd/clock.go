@@ -11,7 +11,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/timetext"
+	"cadastre/query/typed"
 	"cadastre/registry"
 )
 
@@ -76,7 +76,7 @@ func newClockSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Example: "  cadastre clock set 2027-01-01T00:00:00Z",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			target, err := timetext.Parse(args[0])
+			target, err := typed.Instant(args[0])
 			if err != nil {
 				return &cli.UsageError{Reason: err.Error()}
 			}

@@ -9,8 +9,8 @@ import (
 	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/nodecmd"
-	"cadastre/internal/timetext"
 	"cadastre/node"
+	"cadastre/query/typed"
 	"cadastre/registry"
 )
 
@@ -63,7 +63,7 @@ func ParseClockMode(s string) (node.Clock, error) {
 	case "manual":
 		return node.Clock{Mode: registry.ClockManual, Start: time.Now()}, nil
 	}
-	start, err := timetext.Parse(s)
+	start, err := typed.Instant(s)
 	if err != nil {
 		return node.Clock{}, &cli.UsageError{Reason: fmt.Sprintf("--clock %s: want system, manual or a time such as 2000-06-01T00:00:00Z", s)}
 	}

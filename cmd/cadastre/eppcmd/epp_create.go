@@ -115,7 +115,8 @@ func newEPPCreateContactCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 			info.Type = postalType(info.Type, append([]string{info.Name, info.Org, info.Addr.City, info.Addr.SP, info.Addr.PC}, info.Addr.Street...)...)
 			return withAuthInfo(a, auth, func(auth *eppxml.AuthInfo) error {
 				return eppSend(cmd.Context(), a, flags, &eppxml.ContactCreate{
-					ID: args[0], PostalInfos: []eppxml.PostalInfo{info}, Voice: optionalPhone(voice), Email: canonicalEmail(email), AuthInfo: auth,
+					ID: args[0], PostalInfos: []eppxml.PostalInfo{info},
+					Voice: optionalPhone(voice, info.Addr.CC), Email: canonicalEmail(email), AuthInfo: auth,
 				}, extensions...)
 			})
 		},

@@ -9,7 +9,7 @@ import (
 
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/epp/eppxml"
-	"cadastre/internal/timetext"
+	"cadastre/query/typed"
 )
 
 // eppExtras are the flags for what extensions add to commands. A command registers those that
@@ -63,11 +63,11 @@ func parseNotices(values []string) ([]eppxml.LaunchNotice, error) {
 		if len(parts) != 3 || parts[0] == "" {
 			return nil, wrong
 		}
-		notAfter, err := timetext.Parse(parts[1])
+		notAfter, err := typed.Instant(parts[1])
 		if err != nil {
 			return nil, wrong
 		}
-		accepted, err := timetext.Parse(parts[2])
+		accepted, err := typed.Instant(parts[2])
 		if err != nil {
 			return nil, wrong
 		}
@@ -205,7 +205,7 @@ func extensionElements(encoded [][]byte) ([]eppxml.Element, error) {
 
 // parseInstant reads a time that a flag gives.
 func parseInstant(flag, text string) (time.Time, error) {
-	at, err := timetext.Parse(text)
+	at, err := typed.Instant(text)
 	if err != nil {
 		return time.Time{}, &cli.UsageError{Reason: fmt.Sprintf("--%s: %v", flag, err)}
 	}

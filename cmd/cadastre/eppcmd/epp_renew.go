@@ -32,8 +32,8 @@ the present one is looked up, and shown.` + manyHelp,
 			}
 			day := time.Time{}
 			if expires != "" {
-				if day, err = time.Parse(time.DateOnly, expires); err != nil {
-					return &cli.UsageError{Reason: fmt.Sprintf("--expires %q: want the present expiry date, such as 2027-06-01", expires)}
+				if day, err = cli.ParseDay("expires", expires); err != nil {
+					return err
 				}
 			}
 			body := func(name string, expires time.Time) eppxml.Body {

@@ -182,7 +182,7 @@ func newEPPUpdateContactCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			update := &eppxml.ContactUpdate{ID: args[0], Add: eppxml.StatusesOf(addStatus), Rem: eppxml.StatusesOf(remStatus)}
 			if voice+email+auth != "" {
-				update.Chg = &eppxml.ContactChg{Voice: optionalPhone(voice), Email: canonicalEmail(email), AuthInfo: optionalAuthInfo(auth)}
+				update.Chg = &eppxml.ContactChg{Voice: optionalPhone(voice, ""), Email: canonicalEmail(email), AuthInfo: optionalAuthInfo(auth)}
 			}
 			if flags.house != nil && email != "" && !flags.house.isCorrection {
 				a.Printf("Without --correction, a contact whose name has changed before becomes a new customer, " +

@@ -14,6 +14,7 @@ import (
 
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/epp/eppxml"
+	"cadastre/query/typed"
 	"cadastre/registry"
 )
 
@@ -111,13 +112,15 @@ func optionalAuthInfo(password string) *eppxml.AuthInfo {
 	return &eppxml.AuthInfo{Password: password}
 }
 
-// optionalPhone returns nil for no number. What is no number is sent as it is, and the server judges it.
-func optionalPhone(text string) *eppxml.Phone {
+// optionalPhone returns nil for no number. One without a plus is read as a number of the country,
+// if that is known. What is no number is sent as it is, and the server judges it.
+func optionalPhone(text, country string) *eppxml.Phone {
 	if text == "" {
 		return nil
 	}
 	number, _ := registry.ParsePhoneNumber(text)
-	return &eppxml.Phone{Number: cmp.Or(number, text)}
+	national, _ := typed.Phone(text, country)
+	return &eppxml.Phone{Number: cmp.Or(number, national, text)}
 }
 
 // canonicalEmail leaves what is no address to the server.

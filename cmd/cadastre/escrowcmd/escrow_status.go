@@ -93,9 +93,9 @@ func depositDay(date string) (ms int64, _ error) {
 	if date == "" {
 		return 0, nil
 	}
-	day, err := time.Parse(time.DateOnly, date)
+	day, err := cli.ParseDay("date", date)
 	if err != nil {
-		return 0, &cli.UsageError{Reason: fmt.Sprintf("--date %q is not a day such as 2027-03-01", date)}
+		return 0, err
 	}
 	return day.UnixMilli(), nil
 }

@@ -20,7 +20,7 @@ import (
 	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/internal/textfile"
-	"cadastre/internal/timetext"
+	"cadastre/query/typed"
 )
 
 // maxListedErasures is the maximum number of erasures, made after the chosen backup, that are
@@ -66,7 +66,7 @@ func (r *recoverFlags) check(cmd *cobra.Command, more ...string) (err error) {
 	if r.choice.Copy != "" {
 		return &cli.UsageError{Reason: "give either --before or --copy"}
 	}
-	if r.choice.Before, err = timetext.Parse(r.before); err != nil {
+	if r.choice.Before, err = typed.Instant(r.before); err != nil {
 		return &cli.UsageError{Reason: fmt.Sprintf("--before %s: %v", r.before, err)}
 	}
 	return nil

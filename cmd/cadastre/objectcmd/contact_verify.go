@@ -10,7 +10,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -44,9 +43,9 @@ func (f *verifyFlags) command(id string) (*fsmpb.ContactVerify, error) {
 	if !hasFile {
 		return verify, nil
 	}
-	until, err := time.Parse(time.DateOnly, f.until)
+	until, err := cli.ParseDay("until", f.until)
 	if err != nil {
-		return nil, &cli.UsageError{Reason: fmt.Sprintf("--until %q: want a date such as 2029-01-01", f.until)}
+		return nil, err
 	}
 	if f.evidence == "" {
 		return nil, &cli.UsageError{Reason: "--evidence is missing: the file that proves who it is"}

@@ -10,7 +10,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/timetext"
+	"cadastre/query/typed"
 	"cadastre/registry"
 )
 
@@ -45,7 +45,7 @@ func newDataRequestAddCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				return err
 			}
 			if received != "" {
-				at, err := timetext.Parse(received)
+				at, err := typed.Instant(received)
 				if err != nil {
 					return &cli.UsageError{Reason: fmt.Sprintf("--received: %v", err)}
 				}

@@ -6,7 +6,7 @@ import (
 	"cadastre/admin/diagnose"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/registry"
+	"cadastre/query/typed"
 )
 
 func newDomainTestCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -27,7 +27,7 @@ Exits with status 0 if nothing fails, and 3 if something fails or the test could
   cadastre domain test shop.example --ds ''`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := registry.ParseTypedName(args[0])
+			name, err := typed.Name(args[0])
 			if err != nil {
 				return err
 			}

@@ -12,7 +12,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/query/listing"
-	"cadastre/registry"
+	"cadastre/query/typed"
 )
 
 func newDomainWhyCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -32,7 +32,7 @@ Exits with status 0 if the name resolves, 3 if it does not or if none of its ser
 		Example: "  cadastre domain why shop.example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := registry.ParseTypedName(args[0])
+			name, err := typed.Name(args[0])
 			if err != nil {
 				return err
 			}

@@ -12,8 +12,8 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/internal/shellword"
-	"cadastre/internal/timetext"
 	"cadastre/query/history"
+	"cadastre/query/typed"
 )
 
 // factText shows amounts of money as people write them.
@@ -63,7 +63,7 @@ func NewShowCommand(a *cli.App) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var atMs int64
 			if cmd.Flags().Changed("at") {
-				instant, err := timetext.Parse(at)
+				instant, err := typed.Instant(at)
 				if err != nil {
 					return &cli.UsageError{Reason: fmt.Sprintf("--at: %v", err)}
 				}

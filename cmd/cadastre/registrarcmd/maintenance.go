@@ -11,7 +11,7 @@ import (
 
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/timetext"
+	"cadastre/query/typed"
 	"cadastre/registry"
 )
 
@@ -84,7 +84,7 @@ func (m *maintenanceFlags) apply(item *fsmpb.MaintenanceItem, given func(flag st
 		if !given(instant.flag) {
 			continue
 		}
-		at, err := timetext.Parse(instant.value)
+		at, err := typed.Instant(instant.value)
 		if err != nil {
 			return &cli.UsageError{Reason: fmt.Sprintf("--%s: %v", instant.flag, err)}
 		}

@@ -11,7 +11,6 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/argon2id"
-	"cadastre/registry/policy/document"
 )
 
 // RegistrarSpec is what a new registrar is made from.
@@ -117,18 +116,18 @@ func CreateRegistrar(ctx context.Context, client *cli.Client, spec *RegistrarSpe
 			return nil, err
 		}
 	}
-	credit, err := document.ParseAmount(spec.Credit, spec.Currency)
+	credit, err := cli.ParseAmount(spec.Credit, spec.Currency)
 	if err != nil {
 		return nil, fmt.Errorf("--credit-limit: %w", err)
 	}
 	if err := checkWebAddress(spec.url); err != nil {
 		return nil, err
 	}
-	deposit, err := document.ParseAmount(spec.Amount, spec.Currency)
+	deposit, err := cli.ParseAmount(spec.Amount, spec.Currency)
 	if err != nil {
 		return nil, fmt.Errorf("--deposit: %w", err)
 	}
-	lowBalance, err := document.ParseAmount(cmp.Or(spec.lowBalance, "0"), spec.Currency)
+	lowBalance, err := cli.ParseAmount(cmp.Or(spec.lowBalance, "0"), spec.Currency)
 	if err != nil {
 		return nil, fmt.Errorf("--low-balance: %w", err)
 	}

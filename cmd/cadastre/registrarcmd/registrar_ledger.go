@@ -11,7 +11,7 @@ import (
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/internal/timetext"
+	"cadastre/query/typed"
 	"cadastre/registry"
 )
 
@@ -33,7 +33,7 @@ transfer is reserved first; its end releases and, if it was approved, charges it
 				if bound.text == "" {
 					continue
 				}
-				at, err := timetext.Parse(bound.text)
+				at, err := typed.Instant(bound.text)
 				if err != nil {
 					return &cli.UsageError{Reason: fmt.Sprintf("--%s: %v", bound.flag, err)}
 				}

@@ -20,7 +20,6 @@ import (
 	"cadastre/internal/rowfile"
 	"cadastre/internal/textfile"
 	"cadastre/registry"
-	"cadastre/registry/policy/document"
 )
 
 // opening is a checked row of the table of `registrar open`.
@@ -117,7 +116,7 @@ func (p *openingPlan) checkRow(ctx context.Context, cells []string, line int) (*
 	update := &fsmpb.RegistrarUpdate{Id: id}
 	o := &opening{id: id, currency: r.GetCurrency()}
 	var err error
-	if o.balanceMinor, err = document.ParseAmount(balance, o.currency); err != nil {
+	if o.balanceMinor, err = cli.ParseAmount(balance, o.currency); err != nil {
 		return nil, fmt.Errorf("balance: %w", err)
 	}
 	switch isBooked, err := p.isBooked(ctx, o); {
@@ -136,7 +135,7 @@ func (p *openingPlan) checkRow(ctx context.Context, cells []string, line int) (*
 		update.DepositMinor, update.DepositReference = &o.balanceMinor, o.reference()
 	}
 	if credit != "" {
-		minor, err := document.ParseAmount(credit, o.currency)
+		minor, err := cli.ParseAmount(credit, o.currency)
 		if err != nil {
 			return nil, fmt.Errorf("credit_limit: %w", err)
 		}

@@ -1,11 +1,13 @@
 package registrarcmd
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/spf13/pflag"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/typed"
 )
 
 // registrarPublicFlags are what RDAP and WHOIS show of a registrar.
@@ -49,6 +51,10 @@ func (p *registrarPublicFlags) message(given func(flag string) bool) *fsmpb.Regi
 	}
 	if !found {
 		return nil
+	}
+	for _, number := range []*string{&p.phone, &p.fax, &p.abusePhone} {
+		national, _ := typed.Phone(*number, p.country) // what is no number is refused with the addresses
+		*number = cmp.Or(national, *number)
 	}
 	return m
 }

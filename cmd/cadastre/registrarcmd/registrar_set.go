@@ -17,7 +17,6 @@ import (
 	"cadastre/internal/shellword"
 	"cadastre/query/disclose"
 	"cadastre/registry"
-	"cadastre/registry/policy/document"
 )
 
 // registrarChange holds the flags of `registrar set`.
@@ -160,8 +159,8 @@ func registrarUpdate(a *cli.App, cmd *cobra.Command, id string, c *registrarChan
 		}
 	}
 	for flag, text := range map[string]string{"credit-limit": c.credit, "deposit": c.deposit, "low-balance": c.lowBalance} {
-		// Marks and decimals are judged once the account's currency is known.
-		if _, err := document.ParseAmount(text, c.currency); err != nil && strings.ContainsFunc(text, unicode.IsLetter) {
+		// Marks, decimals and signs are judged once the account's currency is known.
+		if _, err := cli.ParseAmount(text, c.currency); err != nil && text != "" && !strings.ContainsFunc(text, unicode.IsDigit) {
 			return nil, fmt.Errorf("--%s: %w", flag, err)
 		}
 	}
@@ -205,7 +204,7 @@ func (c *registrarChange) readAmounts(ctx context.Context, client *cli.Client, g
 		if currency, err = client.CurrencyOfAccount(ctx, update.GetId(), currency); err != nil {
 			return "", err
 		}
-		minor, err := document.ParseAmount(field.text, currency)
+		minor, err := cli.ParseAmount(field.text, currency)
 		if err != nil {
 			return "", fmt.Errorf("--%s: %w", field.flag, err)
 		}

@@ -15,6 +15,7 @@ import (
 	"cadastre/cmd/cadastre/tldcmd"
 	"cadastre/internal/shellword"
 	"cadastre/query/texts"
+	"cadastre/query/typed"
 	"cadastre/registry"
 	"cadastre/registry/policy/document"
 )
@@ -122,7 +123,8 @@ func (w *answers) proposedParent() string {
 
 // countryCode returns the two letters of the registry's country.
 func (w *answers) countryCode() string {
-	return texts.Locale{Language: texts.English}.CountryCode(w.country)
+	code, _ := typed.Country(w.country, texts.Locale{Language: texts.English}) // what is no country is refused with the other answers
+	return cmp.Or(code, strings.ToUpper(w.country))
 }
 
 // countryOfTLD returns the country code of the TLD, or "" if it is not a country-code TLD.

@@ -1,6 +1,7 @@
 package rootcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -193,7 +194,7 @@ func prepare(a *cli.App, cmd *cobra.Command) {
 	}
 	inner := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if err := encodeTLDs(cmd, args); err != nil {
+		if err := cmp.Or(encodeTLDs(cmd, args), readTypedFlags(cmd)); err != nil {
 			return err
 		}
 		a.Started = true

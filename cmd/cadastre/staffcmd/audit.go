@@ -12,7 +12,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/timetext"
+	"cadastre/query/typed"
 	"cadastre/registry"
 )
 
@@ -99,7 +99,7 @@ func auditTime(flag, text string, now time.Time) (int64, error) {
 	if span, err := time.ParseDuration(text); err == nil && span > 0 {
 		return now.Add(-span).UnixMilli(), nil
 	}
-	at, err := timetext.Parse(text)
+	at, err := typed.Instant(text)
 	if err != nil {
 		return 0, &cli.UsageError{Reason: fmt.Sprintf("%s %v, or a span such as 24h", flag, err)}
 	}

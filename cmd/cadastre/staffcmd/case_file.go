@@ -8,7 +8,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -64,9 +63,9 @@ are added to it and --type is not needed. With --secret, registrars get no messa
 				return &cli.UsageError{Reason: "--reason is missing"}
 			}
 			if review != "" {
-				at, err := time.Parse(time.DateOnly, review)
+				at, err := cli.ParseDay("review", review)
 				if err != nil {
-					return &cli.UsageError{Reason: fmt.Sprintf("--review %s: want a date such as 2027-06-01", review)}
+					return err
 				}
 				open.ReviewAtMs = at.UnixMilli()
 			}

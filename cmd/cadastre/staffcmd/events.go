@@ -14,8 +14,8 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/internal/pause"
-	"cadastre/internal/timetext"
 	"cadastre/query/events"
+	"cadastre/query/typed"
 	"cadastre/registry"
 )
 
@@ -47,7 +47,7 @@ With --zone, it prints the changes of the published zone instead, with their ser
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			if cmd.Flags().Changed("since") {
-				at, err := timetext.Parse(since)
+				at, err := typed.Instant(since)
 				if err != nil {
 					return &cli.UsageError{Reason: fmt.Sprintf("--since: %v", err)}
 				}

@@ -15,9 +15,8 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/timetext"
+	"cadastre/query/typed"
 	"cadastre/registry/policy"
-	"cadastre/registry/policy/document"
 )
 
 // NewTokenCommand returns the command "token".
@@ -63,7 +62,7 @@ always does; "cadastre token list" shows it for each token.`,
 				if bound.text == "" {
 					continue
 				}
-				at, err := timetext.Parse(bound.text)
+				at, err := typed.Instant(bound.text)
 				if err != nil {
 					return &cli.UsageError{Reason: fmt.Sprintf("--%s: %v", bound.flag, err)}
 				}
@@ -109,7 +108,7 @@ func setTokenPrice(ctx context.Context, client *cli.Client, command *fsmpb.Alloc
 	if err != nil {
 		return err
 	}
-	minor, err := document.ParseAmount(price, currency)
+	minor, err := cli.ParseAmount(price, currency)
 	if err != nil {
 		return &cli.UsageError{Reason: fmt.Sprintf("--price: %v", err)}
 	}
