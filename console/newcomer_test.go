@@ -10,16 +10,17 @@ func TestOrdersSayWhatToTypeInstead(t *testing.T) {
 	for typed, want := range map[string]string{
 		"+49 30 123-4567": "+49.301234567", "+1 (703) 555.0100": "+1.7035550100", "+39 06 1234": "+39.061234",
 		"+380 044 123 45 67": "the 0 after the calling code",
-		"030 1234567":        "dialled from abroad", "+49301234567": "+49.301234567", "+49 (0)30 1234567": "+49.301234567",
+		"1234567":            "no whole telephone number in DE", "030 1234567": "+49.301234567", "+49301234567": "+49.301234567", "+49 (0)30 1234567": "+49.301234567",
 	} {
 		contact("jo-1", "de", typed).has(want)
 	}
-	contact("jo-1", "Germany", "").has("as two letters").lacks("Create jo-1")
+	contact("jo-1", "Atlantis", "").has("is no country").lacks("Create jo-1")
 	contact("jo", "DE", "").has("id has 3 to 16").lacks("Create jo")
 	contact("jo-1", "de", "+49 30 123").submit("Create").has("Created jo-1", "+49.30123")
 	c.order("contact/update?name=jo-1", "voice", "+49 228 1").submit("Change").has("Changed jo-1", "+49.2281")
 	c.order("host/create", "name", "ns.far.invalid", "addresses", "192.0.2.1").has("Leave the addresses empty")
-	c.order("domain/create", "name", "bakery\nwww.bakery.example\nbakery.invalid").has("such as bakery.example", "leave out “www.”", "end in .example")
+	c.order("domain/create", "name", "bakery\nwww.bakery.example\nbakery.invalid").
+		has("such as bakery.example", "“www.bakery.example” is read as bakery.example", "end in .example")
 	c.order("domain/renew").has("a file that is not empty")
 }
 

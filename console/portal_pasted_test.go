@@ -44,7 +44,7 @@ func TestStoryPortalTakesPastedValues(t *testing.T) {
 	p.has("bakery.example Available")
 	p.click("Apply")
 	p.fillPerson("Jürg Müller")
-	p.fill("country", "xk")
+	p.fill("country", "XK")
 	p.paste("Telephone", "\u202a+383\u00a0(0)38\u2011123\u00a0456\u202c")
 	p.paste("email", " Jürg Müller <jürg@Bücher.test> ")
 	p.leaveBy("\r")

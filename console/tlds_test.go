@@ -118,7 +118,7 @@ func testPolicyPages(t *testing.T, s *site) {
 	s.run(t, "clock", "advance", "1d")
 	form := c.get("/tlds/example").has("A year costs 10.00 EUR", "It has 1 name and 2 registrars").follow("Change Prices")
 	form.submit(showChanges).has("This is the policy that is in force")
-	form.submit(showChanges, "create_price", "9O").is(422).has("create_price")
+	form.submit(showChanges, "create_price", "9O").is(422).refusesAt("create_price")
 	second := s.as(t, "scoped").get("/tlds/example/change").submit(showChanges, "renew_price", "11")
 	form.submit(showChanges, "create_price", "12.5").has("Create price 10.00 12.50").submit("Change 1 setting", "reason", hostile).has("A year costs 12.50", hostile).lacks(hostile)
 	second.submit("Change", "reason", "too late").is(409)
@@ -131,7 +131,7 @@ func testPolicyPages(t *testing.T, s *site) {
 func testNewTLD(t *testing.T, s *site) {
 	form := s.as(t, "policy").get("/tlds").follow("Add a TLD")
 	form.submit(showChanges, "name", "example", "servers", "ns.hoster.invalid").is(422).has("is here already")
-	form.submit(showChanges, "name", "new", "servers", "a.nic.new 192.0.2").is(422).has("not an IP address")
+	form.submit(showChanges, "name", "new", "servers", "a.nic.new 192.0.2").is(422).has("no IP address")
 	form.submit(showChanges, "name", ".New", "servers", "a.nic.new 192.0.2.1\n\nns.hoster.invalid", "create_price", "7").
 		submit("Add new", "reason", "delegated").follow("new").has("A year costs 7.00 EUR")
 }

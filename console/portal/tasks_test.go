@@ -34,7 +34,7 @@ func TestApplication(t *testing.T) {
 	c.get("/?q=a+b").is(http.StatusUnprocessableEntity, "is not a domain name")
 	c.get("/?q=www.new.example").is(http.StatusOK, "new.example Available 1 year for 12.50 EUR")
 	for want, entries := range map[string][]string{
-		"must be in: Switzerland": {"country", "DE"}, "two letters": {"country", "XX"}, "“City”": {"city", " "}, "dialled from abroad": {"voice", "044 123"},
+		"must be in: Switzerland": {"country", "DE"}, "from the list": {"country", "XX"}, "“City”": {"city", " "}, "the whole telephone number": {"voice", "044 123"},
 		"invisible": {"person", "a\u202eb"}, "“Period and price”": {"years", "11"},
 	} {
 		a := w.client().post("/apply", person(append([]string{"name", "new.example", "years", "1", "email", "a@mail.test"}, entries...)...)...).is(http.StatusUnprocessableEntity, want)
