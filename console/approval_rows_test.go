@@ -75,7 +75,7 @@ func TestStorySecondPersonSeesWhichAccountChanges(t *testing.T) {
 	s := newSite(t, 1)
 	settings := func(iban string) string {
 		return fileWith(t, "settings.toml", "[seller]\nname = 'Registry'\ncountry = 'NL'\nregistration_number = '1'\n[tax]\ncategory = 'O'\n"+
-			"[[bank_accounts]]\ncurrency = 'EUR'\niban = '"+iban+"'\n")
+			"[[bank_account]]\ncurrency = 'EUR'\niban = '"+iban+"'\n")
 	}
 	s.run(t, "billing", "settings", "-f", settings("NL91ABNA0417164300"))
 	s.run(t, "billing", "details", "registrar-a", "--country", "BE", "--name", "Old Name")

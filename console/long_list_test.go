@@ -8,6 +8,9 @@ import (
 	"testing"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/internal/devcluster"
+	"cadastre/registry"
+	"cadastre/store"
 )
 
 func TestStoryLongListWaitsWholeAtBothDoors(t *testing.T) {
@@ -50,5 +53,29 @@ func TestStoryListIsApprovedWholeOrNotAtAll(t *testing.T) {
 	holdsAll(t, fmt.Sprint(err), "nothing was done")
 	if listed := strings.Count(s.run(t, "reserved", "list", "--tld", "example"), "\nz"); listed != 1 {
 		t.Errorf("%d labels are listed, want only the one that was blocked meanwhile", listed)
+	}
+}
+
+// A cluster that has not raised its level yet keeps a list as release 0.8.0 does.
+func TestStoryListOfAnEarlierLevelIsApprovedPartByPart(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, 1)
+	s.askSecondFor(t, "'lists'")
+	must(t, s.Stop())
+	state, err := store.Open(filepath.Join(s.info.Nodes[0].Data, "store"))
+	must(t, err)
+	must(t, state.Update(func(tx *store.Tx) error { tx.SetFeatureLevel(registry.LevelWholeLists - 1); tx.Keep(); return nil }))
+	must(t, state.Close())
+	s.Cluster, err = devcluster.Start(t.Context(), s.config)
+	must(t, err)
+	_, err = s.Run(t.Context(), "reserved", "load", "--tld", "example", "-f", fileWith(t, "labels", numberedLabels("z", 501)), "--dev", s.Dir())
+	holdsAll(t, fmt.Sprint(err), "cadastre approval approve 1 2")
+	s.as(t, "operator").get("/tlds/example/reserved/load").submit(showChanges, "lines", numberedLabels("y", 501)).submit("Put 501", "reason", "more").has("2 proposals wait")
+	s.run(t, "cluster", "raise-level")
+	for _, number := range []string{"1", "2"} {
+		s.as(t, "policy").get("/approvals/"+number).has("Open to all Reserved").follow("Approve").submit("Approve", "reason", "seen").has("Approved by policy")
+	}
+	if listed := strings.Count(s.run(t, "reserved", "list", "--tld", "example"), "\nz"); listed != 501 {
+		t.Errorf("%d labels are listed, want 501", listed)
 	}
 }

@@ -172,17 +172,19 @@ func (req *request) timeField(name, label, hint string, at time.Time) field {
 
 // readTime reads a timeField. A time that was left as the form shows it keeps its seconds.
 func (req *request) readTime(name string, into *time.Time) error {
-	if req.value(name) == req.typedZone.inField(*into) {
-		return nil
-	}
 	at, err := req.typedZone.parse(name, req.value(name))
-	*into = at.UTC().Truncate(time.Millisecond)
+	if !at.Equal(into.Truncate(time.Minute)) {
+		*into = at.UTC().Truncate(time.Millisecond)
+	}
 	return err
 }
 
 func priceField(name, label, hint string, tld *registry.TLD, minor int64) field {
 	currency := tld.Policy.Currency
-	return field{Name: name, Label: label + " in " + currency, Kind: fieldAmount, Currency: currency, Hint: hint, Value: registry.FormatAmount(minor, currency), Required: true}
+	return field{
+		Name: name, Label: label + " in " + currency, Kind: fieldAmount, Currency: currency, Hint: hint,
+		Value: registry.FormatAmount(minor, currency), Required: true,
+	}
 }
 
 func (req *request) readPrice(name string, tld *registry.TLD, into *int64) error {
