@@ -36,6 +36,8 @@ type proposalView struct {
 	before                  string
 	isUndecided, isOutdated bool
 	isBeingMade, mayDecide  bool
+	// openParts are the numbers of the later parts of a list that wait with the proposal.
+	openParts []uint64
 	// agreed lists the people who have approved so far, where a TLD requires several.
 	agreed []string
 }
@@ -89,6 +91,11 @@ func (p *proposalView) describeEffects(tz timeZone, tx *store.ReadTx, v *visible
 		p.warnings = append(p.warnings, holdWarning)
 	}
 	parts, _ := core.LaterParts(tx, p.Proposal)
+	for _, part := range parts {
+		if part.IsOpen() {
+			p.openParts = append(p.openParts, part.Number)
+		}
+	}
 	if p.State != registry.ProposalApproved && slices.ContainsFunc(parts, func(part *registry.Proposal) bool { return part.State == registry.ProposalApproved }) {
 		p.warnings = append(p.warnings, "An approval was broken off, so a part of this list is in force.")
 	}
@@ -304,7 +311,10 @@ func decidingProposal(approves bool) func(*request) (*change, error) {
 			decision.Notes = append(decision.Notes, "Refused, it stays on the list until it is undone. A hold leaves the list when it is lifted.")
 			fields = []field{{Name: "undone", Label: "Undone", Kind: fieldTicks, Options: []option{{"true", "What it did has been undone"}}, Late: true}}
 		}
-		decision.Commands = []*fsmpb.Command{{Body: &fsmpb.Command_ApprovalDecide{ApprovalDecide: &fsmpb.ApprovalDecide{Number: p.Number, Approve: approves}}}}
+		for _, part := range append(p.openParts, p.Number) { // they are tried in the order in which the node decides them
+			decide := &fsmpb.ApprovalDecide{Number: part, Approve: approves}
+			decision.Commands = append(decision.Commands, &fsmpb.Command{Body: &fsmpb.Command_ApprovalDecide{ApprovalDecide: decide}})
+		}
 		decision.Do = func() (*outcome, error) {
 			_, err := req.admin.DecideProposal(req.ctx,
 				&clusterpb.DecideProposalRequest{Number: p.Number, Approve: approves, Reason: req.reason(), Undone: req.value("undone") != ""})

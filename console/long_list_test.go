@@ -54,6 +54,11 @@ func TestStoryListIsApprovedWholeOrNotAtAll(t *testing.T) {
 	if listed := strings.Count(s.run(t, "reserved", "list", "--tld", "example"), "\nz"); listed != 1 {
 		t.Errorf("%d labels are listed, want only the one that was blocked meanwhile", listed)
 	}
+	s.as(t, "policy").get("/tlds/example/reserved/load").submit(showChanges, "lines", labels).submit("Put 1,199", "reason", "again").has("proposal 4 waits")
+	s.as(t, "operator").get("/approvals/4").has("The whole list of 1,199 names").follow("Approve").submit("Approve", "reason", "seen").has("Approved by operator")
+	if listed := strings.Count(s.run(t, "reserved", "list", "--tld", "example"), "\nz"); listed != 1200 {
+		t.Errorf("%d labels are listed after one approval, want 1200", listed)
+	}
 }
 
 // A cluster that has not raised its level yet keeps a list as release 0.8.0 does.
