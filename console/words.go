@@ -207,6 +207,11 @@ func labelOf(fields []field, name string) (label string) {
 func (page *changePage) useLabels() {
 	fields := slices.Concat(page.Early, page.Late)
 	page.Problem = withLabels(page.Problem, fields)
+	for _, shown := range [][]field{page.Early, page.Late, page.Wrong} {
+		for i := range shown {
+			shown[i].Problem = withLabels(shown[i].Problem, fields)
+		}
+	}
 	if page.Plan == nil {
 		return
 	}
