@@ -78,9 +78,10 @@ func (v *visit) listedRequest(own invoice.SiteCustomer, p *registry.PaymentReque
 	if len(items) > 1 {
 		listed.Title = v.text("payments.several", "name", listed.Title, "more", strconv.Itoa(len(items)-1))
 	}
+	states := v.stateTexts(p, b)
 	if order := own.OrderInPlaceOf(p, b); order != "" {
 		listed.Lines = append(listed.Lines, v.text("payments.ordered", "reference", order))
-	} else if states := v.stateTexts(p, b); b.Due.IsPositive() {
+	} else if b.Due.IsPositive() {
 		listed.Warning = states[0]
 		listed.Links = []link{{Text: v.text("payments.pay", "amount", v.price(b.Due, p.Currency)), URL: listed.URL, IsMain: true}}
 	} else if invoice.StateOf(p, b.Standing) == invoice.RequestDone {
