@@ -151,6 +151,7 @@ func (req *request) eachChange(after string, yield func(row) bool) error {
 			}
 			kind := kindOption(c.Kind)
 			object := objectCell(c.Kind, c.Key)
+			object.Text = req.zone.withReadableTimes(object.Text) // some changes are about an instant
 			undo := a.undoCell(c)
 			if p := a.planOf(c); p != nil {
 				object.URL = planURL(p.Number)

@@ -2,6 +2,7 @@ package console_test
 
 import (
 	"regexp"
+	"slices"
 	"testing"
 )
 
@@ -59,12 +60,13 @@ func TestStoryClerkLooksAfterACustomer(t *testing.T) {
 			has("taken from Jane Müller, Bergen").submit("Hand over").has("Handed over her-mill.example", "Customer 6")
 		clerk.get("/contacts/hoster").has("Used by no name")
 		s.run(t, "house", "delete", "contact", "mill")
-		clerk.get("/search?q=Jane+Müller").has("): Jane Müller, Bergen")
+		clerk.get("/search?q=Jane+Müller").has("mill: Jane Müller, Bergen")
 		clerk.get("/erasures/new?contact=mill&preview=1").has("Jane Müller, Bergen", "7.90 EUR of credit")
 		holdsAll(t, s.run(t, "contact", "erase", "mill", "--reason", "her letter", "--dry-run"), "Jane Müller", "7.90 EUR of credit")
 	})
 	holdsAll(t, s.run(t, "disclosure", "log"), "page of a customer", "preview of a join", "preview of an erasure")
 	s.run(t, "check")
+	checkAsClerk(t, slices.Concat(crawl(t, s.as(t, "support"), "support"), crawl(t, s.as(t, "finance"), "finance")))
 }
 
 func checkCorrection(t *testing.T, s *site) {

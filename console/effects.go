@@ -131,7 +131,7 @@ func commandValues(tz timeZone, tx *store.ReadTx, body proto.Message) (rows []di
 	case *fsmpb.ApprovalRules:
 		rows = ruleValues(rulesIn(c))
 	case *fsmpb.PlanStart:
-		rows = []difference{{Subject: counted(c.GetObjects(), "object", "objects"), After: upperFirst(plans.ActionText(c.GetAction()))}}
+		rows = []difference{{Subject: counted(c.GetObjects(), "object", "objects"), After: upperFirst(tz.withReadableTimes(plans.ActionText(c.GetAction())))}}
 	}
 	if len(rows) == 0 {
 		return fieldWriter{zone: tz}.values(body)

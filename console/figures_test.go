@@ -13,7 +13,8 @@ func TestStoryFiguresAreThoseInForce(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1)
 	settings := filepath.Join(t.TempDir(), "billing.toml")
-	must(t, os.WriteFile(settings, []byte("[seller]\nname = 'Registry'\ncountry = 'NL'\ntax_number = 'NL000099998B57'\nregistration_number = '1'\n[tax]\ncategory = 'S'\nrate = '21'\n"), 0o600))
+	const seller = "[seller]\nname = 'Registry'\ncountry = 'NL'\ntax_number = 'NL000099998B57'\nregistration_number = '1'\n"
+	must(t, os.WriteFile(settings, []byte(seller+"[tax]\ncategory = 'S'\nrate = '21'\n"), 0o600))
 	s.run(t, "billing", "settings", "-f", settings)
 	s.run(t, "billing", "details", "registrar-a", "--country", "NL", "--name", "Acme")
 	a := s.as(t, "tech-a")
@@ -86,7 +87,8 @@ func TestStoryKeysSayWhatTheParentIsToHave(t *testing.T) {
 	confirm(awaitAdvice("The parent is to have this DS record")).has("The parent has this DS record, and is to keep it")
 	keeper.get("/overview").lacks("needs its DS record")
 
-	keeper.get("/tlds/example/keys").follow("Roll a key").submit("Start the rollover", "reason", "it is time").has("is to keep it", "Do not give the parent a DS record yet")
+	keeper.get("/tlds/example/keys").follow("Roll a key").submit("Start the rollover", "reason", "it is time").
+		has("is to keep it", "Do not give the parent a DS record yet")
 	ready := awaitAdvice("Have the parent replace this DS record with that of key").has("The parent is to have this DS record").lacks("Do not give")
 	if records := regexp.MustCompile(`IN\s+DS`).FindAllString(ready.Text, -1); len(records) != 2 {
 		t.Errorf("want the old and the new DS record: %s", ready.Text)

@@ -1,8 +1,7 @@
 package console
 
 import (
-	"os"
-	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -24,10 +23,12 @@ func TestRowsSortByWhatPeopleRead(t *testing.T) {
 	}
 }
 
-func TestHelpNamesPagesOfTheManual(t *testing.T) {
-	for item, topic := range helpTopics {
-		if _, err := os.Stat(filepath.Join("..", "docs", topic.Manual)); err != nil {
-			t.Errorf("%s: %v", item, err)
+func TestEveryItemOfTheMenusHasHelp(t *testing.T) {
+	for _, group := range slices.Concat(staffMenu, registrarMenu("/")) {
+		for _, item := range group.Items {
+			if helpTopics[item.Text] == "" {
+				t.Errorf("%s has no help", item.Text)
+			}
 		}
 	}
 }

@@ -16,7 +16,7 @@ func TestStoryMailPages(t *testing.T) {
 	s.as(t, "manager-a").get("/mail").is(http.StatusForbidden)
 	s.as(t, "auditor").get("/mail/drop").is(http.StatusForbidden)
 	form := s.as(t, "manager-a").get("/registrars/registrar-a/mail")
-	form.submit("Show what", "address", "a@b.test, c@d.test").has("Give one e-mail address")
+	form.submit("Show what", "address", "a@b.test, c@d.test").has("is no e-mail address")
 	form.submit("Show what", "address", "noc@acme.test", "language", "de", "digest", "true").submit("Change the mail settings").has("are changed")
 	wantMatch(t, s.run(t, "mail", "show", "registrar:registrar-a"), `noc@acme.test, in the language de\. It includes`)
 	s.as(t, "auditor").get("/mail/mine").submit("Show what", "address", "auditor@nic.example").submit("Change the mail settings").has("are changed")

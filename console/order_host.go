@@ -38,7 +38,8 @@ func hostOrders() []order {
 // composeRemoval gives the item the command that deletes a host or a contact.
 func (o *ordering) composeRemoval(i *orderItem, body eppxml.Body) {
 	i.body, o.next = body, pathTo(o.kind.String()+"s")
-	i.shows(stateRow, "Exists as "+string(i.roid), "Deleted")
+	i.identity = string(i.roid)
+	i.shows(stateRow, "Exists", "Deleted")
 }
 
 func (o *ordering) parseAddresses() ([]string, error) {

@@ -33,7 +33,7 @@ func (req *request) previewPlan(words planWords, action *fsmpb.PlanAction, names
 	hasTicks := action.GetUndo() == nil && len(names) <= maxBulkNames
 	p := &plan{Dangerous: true, Try: triedAlready, Total: "In all: " + plans.CountsText(counts, registry.PlanDraft) + "."}
 	if preview.Warning != "" {
-		p.Notes = append(p.Notes, req.zone.withReadableTimes(preview.Warning))
+		p.Notes = append(p.Notes, preview.Warning)
 	}
 	if final := plans.FinalDeletionsText(preview.Rows); final != "" {
 		p.Warnings = append(p.Warnings, final)

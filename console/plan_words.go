@@ -3,10 +3,8 @@ package console
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"cadastre/admin/plans"
 	"cadastre/cluster/clusterpb"
@@ -78,16 +76,6 @@ func planActionText(tz timeZone, v *visible.View, action *fsmpb.PlanAction) stri
 		return "Change the locks: set “" + locksText(add) + "”, lift “" + locksText(remove) + "”"
 	}
 	return upperFirst(tz.withReadableTimes(plans.ActionText(action)))
-}
-
-var instantInText = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z`)
-
-// withReadableTimes rewrites the times in a sentence that was made for the command line.
-func (z timeZone) withReadableTimes(text string) string {
-	return instantInText.ReplaceAllStringFunc(text, func(instant string) string {
-		at, _ := time.Parse(time.RFC3339, instant) // the zero time gives no text
-		return cmp.Or(z.minute(at), instant)
-	})
 }
 
 // partLabel names a part of an object that a plan changes or leaves.

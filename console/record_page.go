@@ -251,6 +251,9 @@ func (p *recordPage) registrarForm(verb string) string {
 	if p.v.isStaff() && p.r.Kind == registry.KindContact && verb == "update" {
 		return correctionLink(p.r.Key, p.look.Opens(p.r.Contact())).URL
 	}
+	if p.v.isStaff() && verb == "verify" && !p.look.Opens(p.r.Contact()) { // the form shows personal data
+		return ""
+	}
 	address := withQuery(pathTo("do", p.r.Kind.String(), verb), "name", p.r.Key)
 	if verb == "delete" || verb == "restore" { // nothing is left to fill in
 		address += "&preview=1"

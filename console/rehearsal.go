@@ -52,7 +52,8 @@ func showRehearsal(req *request) (err error) {
 		h.Title = fmt.Sprintf("Rehearsal: %s, %d %%", page.Step, page.Percent)
 	case page.Report != nil:
 		h.Title = "Rehearsal: " + page.Report.Headline()
-		if page.Calendar, err = page.Report.Fragment(); err != nil {
+		message := func(text string) (template.HTML, error) { return req.fragment("message", text) }
+		if page.Calendar, err = page.Report.Fragment(message); err != nil {
 			return err
 		}
 	}

@@ -223,7 +223,7 @@ func (f *finder) findParts() error {
 	}
 	for _, hit := range found.PastContacts {
 		shown := cell{
-			Text: hit.ID + " (" + hit.ROID + "): " + hit.NameAndTown, URL: withQuery(erasuresPath+"/new", "contact", hit.ROID, "take", strings.Join(hit.Take, " ")),
+			Text: hit.ID + ": " + hit.NameAndTown, URL: withQuery(erasuresPath+"/new", "contact", hit.ROID, "take", strings.Join(hit.Take, " ")),
 		}
 		f.hits = append(f.hits, row{Cells: []cell{shown, {}, {Text: hit.Summary()}, {Text: "history of a contact", Class: "soft"}}})
 	}

@@ -12,10 +12,11 @@ import (
 
 // engineersWords are what a clerk must not have to read.
 var engineersWords = map[string]*regexp.Regexp{
-	"a flag":                   regexp.MustCompile(`(^|[\s("])--[a-z][a-z-]+`),
-	"a command line":           regexp.MustCompile(`\bcadastre [a-z]+`),
-	"a ROID":                   regexp.MustCompile(`\bROIDs?\b|\bRoid\b|\b\w+-(EXAMPLE|TEST|CADASTRE)\b`),
-	"a field of the program":   regexp.MustCompile(`\b[a-z]+(_[a-z]+)+[=:]|\b[a-z]+(_[a-z]+)*_(ms|minor|seconds)\b|\b([A-Z][a-z]+)+(Ms|Minor|At)\b|\b[A-Z][a-z]+:[a-z\d"]`),
+	"a flag":         regexp.MustCompile(`(^|[\s("])--[a-z][a-z-]+`),
+	"a command line": regexp.MustCompile(`\bcadastre [a-z]+`),
+	"a ROID":         regexp.MustCompile(`\bROIDs?\b|\bRoid\b|\b\w+-(EXAMPLE|TEST|CADASTRE)\b`),
+	"a field of the program": regexp.MustCompile(`\b[a-z]+(_[a-z]+)+[=:]|\b[a-z]+(_[a-z]+)*_(ms|minor|seconds)\b|` +
+		`\b([A-Z][a-z]+)+(Ms|Minor|At)\b|\b[A-Z][a-z]+:[a-z\d"]`),
 	"a raw timestamp":          regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d`),
 	"the number of a standard": regexp.MustCompile(`\bRFC ?\d+`),
 	"a path in a checkout":     regexp.MustCompile(`\bdocs/\w+`),
@@ -89,7 +90,9 @@ func (c *clerk) press(v view, p *page) {
 		var next *page
 		switch target := attribute(button, "formaction"); {
 		case target != "" && tick != nil && c.isFirst(v.person, v.route, target):
-			next = p.press(button, tick...)
+			if next = p.press(button, tick...); !isConfirmable(next) && strings.Contains(next.Text, showChanges) {
+				next = next.submit(showChanges)
+			}
 		case textOf(button) == showChanges && !isConfirmable(p) && c.isFirst(v.person, v.route, "preview"):
 			next = p.press(button)
 		default:

@@ -57,7 +57,7 @@ var commandPages = [][2]string{
 	{"domain", "Domains"}, {"history", "Audit log"}, {"launch", "Launch"}, {"mail list", "Mail"}, {"maintenance", "Maintenance"},
 	{"outbox resume", "Webhooks"}, {"periods", "After a restore"}, {"person", "People"}, {"plan", "Plans, undo"}, {"portal list", "Applications"},
 	{"premium", "TLDs"}, {"registrar", "Registrars"}, {"secret", "Secrets"}, {"status", "Cluster"}, {"tld list", "TLDs"}, {"tld show", "TLDs"},
-	{"token", "Allocation tokens"}, {"webhook", "Webhooks"},
+	{"surge list", "Surges of changes"}, {"token", "Allocation tokens"}, {"webhook", "Webhooks"},
 }
 
 // settingLabels returns the labels of a TLD's settings by their keys.
@@ -79,13 +79,7 @@ type plainMessage struct {
 // inPlainWords rewrites a message of the program. Times are given in the time zone.
 func (z timeZone) inPlainWords(text string) plainMessage {
 	text = standard.ReplaceAllString(citation.ReplaceAllString(text, ""), "the standard")
-	text = timestamp.ReplaceAllStringFunc(manual.ReplaceAllString(text, "the manual’s page “$1”"), func(found string) string {
-		at, err := time.Parse(time.RFC3339, strings.Trim(found, `"`))
-		if err != nil { // an example of what to write stays
-			return found
-		}
-		return z.minute(at)
-	})
+	text = z.withReadableTimes(manual.ReplaceAllString(text, "the manual’s page “$1”"))
 	var m plainMessage
 	for {
 		at := commandStart.FindStringSubmatchIndex(text)
@@ -107,6 +101,14 @@ func (z timeZone) inPlainWords(text string) plainMessage {
 	}
 	m.addText(text)
 	return m
+}
+
+// withReadableTimes rewrites the times in a text that was made for the command line.
+func (z timeZone) withReadableTimes(text string) string {
+	return timestamp.ReplaceAllStringFunc(text, func(found string) string {
+		at, _ := time.Parse(time.RFC3339, strings.Trim(found, `"`)) // an example of what to write stays, since the zero time gives no text
+		return cmp.Or(z.minute(at), found)
+	})
 }
 
 // commandAt returns the command with which a text begins.
