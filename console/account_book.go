@@ -141,7 +141,8 @@ func accountBook(req *request, r *registry.Registrar) (*change, error) {
 				}
 			}
 			if req.value("amount") != "" || book.GetInvoice() == "" {
-				if book.AmountMinor = req.amount("amount", book.GetCurrency()).Minor(); book.GetAmountMinor() <= 0 {
+				book.AmountMinor = req.amount("amount", book.GetCurrency()).Minor()
+				if book.GetAmountMinor() <= 0 {
 					return nil, invalid("amount", "Give an amount above zero")
 				}
 			}

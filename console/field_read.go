@@ -17,7 +17,6 @@ import (
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/registry/money"
-	"cadastre/store"
 )
 
 // maxReadings is how many names of a list the preview quotes as they were typed. The rows show all as they are read.
@@ -153,17 +152,19 @@ func (req *request) readName(text string, kind fieldKind) (r reading, err error)
 	if err != nil {
 		return r, err
 	}
-	return r, req.view(func(tx *store.ReadTx) error {
-		if kind == fieldDomain {
-			name = withoutWWW(tx, name)
-		}
-		r = nameReading(text, name)
-		return nil
-	})
+	_, _, tlds, err := req.accreditable()
+	if kind == fieldDomain {
+		name = withoutWWW(tlds, name)
+	}
+	return nameReading(text, name), err
 }
 
-func withoutWWW(tx *store.ReadTx, name registry.DomainName) registry.DomainName {
-	return typed.WithoutWWW(name, func(ending registry.DomainName) bool { _, isTLD := tx.TLD(ending); return isTLD })
+// withoutWWW is typed.WithoutWWW for the TLDs that are the keys of a map.
+func withoutWWW(tlds map[string]string, name registry.DomainName) registry.DomainName {
+	return typed.WithoutWWW(name, func(ending registry.DomainName) bool {
+		_, isTLD := tlds[string(ending)]
+		return isTLD
+	})
 }
 
 func nameReading(text string, name registry.DomainName) reading {
@@ -178,10 +179,8 @@ func (req *request) readNameList(text string) (r reading, err error) {
 	if err != nil {
 		return r, err
 	}
-	err = req.view(func(tx *store.ReadTx) error {
-		listed, r.notes = registrableNames(tx, listed, text)
-		return nil
-	})
+	_, _, tlds, err := req.accreditable()
+	listed, r.notes = registrableNames(tlds, listed, text)
 	for _, note := range notes {
 		if !strings.Contains(note, "columns are not used") { // such a field asks for names alone
 			r.notes = append(r.notes, upperFirst(strings.TrimPrefix(note, "The list: ")))
@@ -197,17 +196,17 @@ func (req *request) readNameList(text string) (r reading, err error) {
 
 // registrableNames drops "www." where typed.WithoutWWW does, and the repeats that this makes. Its notes
 // are about the names that the text has in another way.
-func registrableNames(tx *store.ReadTx, listed []listing.NamedDomain, text string) (names []listing.NamedDomain, notes []string) {
+func registrableNames(tlds map[string]string, listed []listing.NamedDomain, text string) (names []listing.NamedDomain, notes []string) {
 	isListed := map[registry.DomainName]bool{}
 	for _, d := range listed {
-		if d.Name = withoutWWW(tx, d.Name); !isListed[d.Name] {
+		if d.Name = withoutWWW(tlds, d.Name); !isListed[d.Name] {
 			isListed[d.Name] = true
 			names = append(names, d)
 		}
 	}
 	for _, word := range typed.Words(text) {
-		if name, err := typed.Name(word); err == nil && isListed[withoutWWW(tx, name)] {
-			notes = append(notes, nameReading(word, withoutWWW(tx, name)).notes...)
+		if name, err := typed.Name(word); err == nil && isListed[withoutWWW(tlds, name)] {
+			notes = append(notes, nameReading(word, withoutWWW(tlds, name)).notes...)
 		}
 	}
 	if more := len(notes) - maxReadings; more > 0 {
@@ -236,15 +235,18 @@ func (req *request) amount(name, currency string) money.Amount {
 
 // currencyOf returns the currency of the prices of a TLD or a name as it was typed. If the registry has
 // no such TLD, it returns that of the first.
-func (req *request) currencyOf(text string) (currency string) {
+func (req *request) currencyOf(text string) string {
 	name, _ := typed.Name(strings.TrimPrefix(text, ".")) // what is no name has no TLD
-	_ = req.view(func(tx *store.ReadTx) error {          // the plan meets the same fault, and reports it
-		if currency = tx.CurrencyOf(name); currency == "" && len(tx.TLDs()) > 0 {
-			currency = tx.TLDs()[0].Policy.Currency
+	tlds, _, currencies, _ := req.accreditable()         // the plan meets the same fault, and reports it
+	for ; name != ""; name = name.Parent() {
+		if currency, isTLD := currencies[string(name)]; isTLD {
+			return currency
 		}
-		return nil
-	})
-	return currency
+	}
+	if len(tlds) == 0 {
+		return ""
+	}
+	return currencies[tlds[0].Value]
 }
 
 // number returns the entry of a fieldNumber, 0 if it is empty.

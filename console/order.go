@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"cadastre/epp/eppxml"
+	"cadastre/fsm/core"
 	"cadastre/query/listing"
 	"cadastre/query/typed"
 	"cadastre/registry"
@@ -335,7 +336,7 @@ func (o *ordering) parseNames() ([]listing.NamedDomain, error) {
 	if err != nil {
 		return nil, invalid("name", err.Error())
 	}
-	names, readings := registrableNames(o.tx, names, input)
+	names, readings := registrableNames(core.TLDCurrencies(o.tx), names, input)
 	o.listNotes = append(notes, readings...)
 	return names, nil
 }

@@ -39,7 +39,8 @@ func (p *Phones) prepare() {
 	}
 	p.patterns = map[string]*regexp.Regexp{}
 	for line := range strings.Lines(planTable) {
-		if c := strings.Split(strings.TrimSuffix(line, "\n"), "\t"); line[0] != '#' {
+		if line[0] != '#' {
+			c := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
 			p.plans = append(p.plans, numberingPlan{
 				country: c[0], code: c[1], abroad: c[2], trunk: c[3], rewrite: c[4], needsTrunk: c[5] == "true", lengths: strings.Split(c[6], ","), number: c[7],
 			})
