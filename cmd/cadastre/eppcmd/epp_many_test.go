@@ -169,7 +169,7 @@ func TestFilesOfManyDomains(t *testing.T) {
 			t.Errorf("%q: %q, %v", content, got, err)
 		}
 	}
-	for content, want := range map[string]string{"": "names no domain", "a.example\na.example\n": "line 2", "a..b\n": "line 1"} {
+	for content, want := range map[string]string{"": "names no domain", "a.example,2028-03-01\na.example,2029-03-01\n": "line 2", "a..b\n": "line 1"} {
 		if _, err := readManyFile(a, clitest.TempFile(t, "names", content)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", content, err)
 		}

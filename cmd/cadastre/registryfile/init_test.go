@@ -51,7 +51,7 @@ func TestInitAsks(t *testing.T) {
 func TestInitAsksAgainAtOnce(t *testing.T) {
 	// Each question gets a wrong answer first, where there is one.
 	typed := [][]string{
-		{"no name", "xx"}, {"Holland", "NL"}, {"Registry"}, {"Arnhem", "Quay 1, 6811 AA, Arnhem"}, {"desk", "desk@nic.test"}, {"123"},
+		{"no name", "xx"}, {"Atlantis", "NL"}, {"Registry"}, {"Arnhem", "Quay 1, 6811 AA, Arnhem"}, {"desk", "desk@nic.test"}, {"123"},
 		{"a fifth", "21"}, {"NL000099998B57"}, {"NL19ABNA0417164300", "NL91ABNA0417164300"}, {"20,000", "20000"}, {"free", "24.20"},
 		{"192.0.2", "192.0.2.1"}, {"no domain", "nic.xx"}, {"smtp.nic.test", "smtp.nic.test:587"}, {"perhaps", "no"},
 		{"s3", "sftp://depot@storage.test/backups"}, {"a key", standInHostKey}, {"no host", none},
