@@ -1,6 +1,7 @@
 package portal
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"html"
@@ -52,6 +53,8 @@ type world struct {
 	ahead, writes, clients atomic.Int64
 	log                    lockedLog
 	stoppedAt              atomic.Pointer[time.Time]
+	// onCommand is called before each command of the site, without a result, and again after it.
+	onCommand atomic.Pointer[func(*fsmpb.Command, *fsmpb.Result)]
 }
 
 type lockedLog struct {
@@ -91,7 +94,14 @@ func (w *world) CatchUp(context.Context) error { return nil }
 
 func (w *world) Propose(ctx context.Context, c *fsmpb.Command) (*fsmpb.Result, error) {
 	w.writes.Add(1)
-	return w.Registry.Propose(ctx, c)
+	watch := w.onCommand.Load()
+	if watch == nil {
+		return w.Registry.Propose(ctx, c)
+	}
+	(*watch)(c, nil)
+	result, err := w.Registry.Propose(ctx, c)
+	(*watch)(c, result)
+	return result, err
 }
 
 func newWorld(t *testing.T, setups ...func(*world)) *world {
@@ -224,6 +234,8 @@ type client struct {
 	address string
 	cookies map[string]string
 	header  http.Header
+	// node answers the requests, if that is not the world's own server.
+	node *Server
 }
 
 func (w *world) client() *client {
@@ -277,7 +289,7 @@ func (c *client) do(method, path string, pairs ...string) *answer {
 		r.AddCookie(&http.Cookie{Name: name, Value: value})
 	}
 	a := &answer{httptest.NewRecorder(), c.w.t, method + " " + path}
-	c.w.server.handler.ServeHTTP(a, r)
+	cmp.Or(c.node, c.w.server).handler.ServeHTTP(a, r)
 	for _, cookie := range a.Result().Cookies() {
 		c.cookies[cookie.Name] = cookie.Value
 	}
