@@ -38,12 +38,15 @@ func answerConfirmed(v *visit, result *fsmpb.Result) (*page, error) {
 
 // showConfirmed shows how the application stands now, so that a reload asks nobody to pay twice.
 func showConfirmed(v *visit) (*page, error) {
-	s := section{Text: v.texts("apply.see_mail")}
+	title, s := "apply.yours", section{Text: v.texts("apply.see_mail")}
 	err := v.view(func(tx *store.ReadTx) error {
 		proof := v.receipt.Get("proof")
 		r, found := tx.PortalRequest(v.receipt.Get("id"))
 		if !found || proof == "" || !hmac.Equal([]byte(proof), []byte(proofOf(tx, r))) {
 			return nil
+		}
+		if r.State == registry.RequestWaiting {
+			title = "apply.confirmed"
 		}
 		if payment, found := tx.PaymentRequest(r.Payment); found {
 			bill := invoice.BillOf(tx, payment)
@@ -57,5 +60,5 @@ func showConfirmed(v *visit) (*page, error) {
 		}
 		return nil
 	})
-	return &page{Title: v.text("apply.confirmed"), Sections: []section{s}}, err
+	return &page{Title: v.text(title), Sections: []section{s}}, err
 }

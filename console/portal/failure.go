@@ -118,7 +118,7 @@ func (v *visit) errorPage(err error) *page {
 	case errors.Is(err, errLogIn) && isPost:
 		return &page{Title: v.text("login.ended"), Status: http.StatusForbidden, Sections: []section{
 			{Text: v.texts("login.ended_form"), Links: []link{{Text: v.text("login.new_tab"), URL: "/login", IsMain: true, OpensTab: true}}},
-			{Form: v.sameForm()},
+			{Text: v.texts("login.ended_then"), Form: v.sameForm()},
 		}}
 	case errors.Is(err, errLogIn):
 		v.keepWantedPage()

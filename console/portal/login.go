@@ -265,13 +265,15 @@ func showEntrance(v *visit) (*page, error) {
 // offerNewLink returns the page of a login link that does not work. It is the same whether or not the
 // link's id names anybody.
 func (v *visit) offerNewLink(dead *failure) *page {
-	s := section{Links: []link{{Text: v.text("login.title"), URL: "/login"}}}
+	var s section
 	if v.session != nil {
 		s.Links = []link{{Text: v.text("names.title"), URL: "/names"}}
 	}
 	if id := v.value("id"); id != "" {
 		s.Text = v.texts("login.new_about")
 		s.Form = &form{Action: "/login", Button: v.text("login.new"), Fields: []field{hidden("id", id)}}
+	} else if v.session == nil {
+		s.Links = []link{{Text: v.text("login.title"), URL: "/login"}}
 	}
 	return &page{Title: v.text("login.dead"), Status: dead.Status, Failure: dead, Sections: []section{s}}
 }

@@ -124,6 +124,9 @@ func everyForm() []formCase {
 			w.Must(`nic domain_create {"name": "second.example", "registrant": "holder"}`)
 			return servedForm{"/payments", []string{onceField, newToken(), "names", "shop.example second.example"}}
 		}},
+		{"/names", "You have withdrawn", func(w *world, c *client) servedForm {
+			return c.get("/payments/" + registry.RequestReference(w.apply("more.example", "holder@mail.test"))).form("Withdraw the application")
+		}},
 		{name + "/delete", "is deleted", onPage("/names/second.example/delete", "Delete the name", "again", "second.example")},
 		{name + "/handover", "You have offered", onPage(shop+"/handover", "Offer the name", "email", "first@mail.test")},
 		{name + "/handover", "You have withdrawn", onPage(shop+"/handover", "Withdraw the offer")},
@@ -206,6 +209,9 @@ func TestStoryEveryFormSentTwiceIsDoneOnce(t *testing.T) {
 
 // sendEveryForm returns for each case the commands that were carried out, the state and the mail.
 func (w *world) sendEveryForm(repeat repetition, isOtherNode bool) (effects []string) {
+	// A second contact of the holder gives the forms about the holder's data several steps.
+	w.Must(`nic contact_create {"id": "holder2", "email": "holder@mail.test", "postal": [{"type": "int", "name": "Mx <b>holder</b>", "city": "Bern", "country_code": "CH"}]}`,
+		`nic domain_create {"name": "zoo.example", "registrant": "holder2"}`)
 	w.billCustomers()
 	var commands sync.Map
 	w.onCommand.Store(new(func(c *fsmpb.Command, result *fsmpb.Result) {

@@ -13,10 +13,6 @@ import (
 // The result codes of EPP that the site tells apart (RFC 5730 section 3).
 const eppPending, eppFirstError, eppStatusProhibits, eppFailed = 1001, 2000, 2304, 2400
 
-// afterPendingStep is the digest in the request id of a last command if an earlier step waits for
-// review. The stored result has the digest, so a repeated form learns it too.
-const afterPendingStep = 1
-
 // step is one of the EPP commands of a form. It is sent for the house registrar, on behalf of a
 // contact whose rights the state machine checks again.
 type step struct {
@@ -48,7 +44,7 @@ func (v *visit) order(body eppxml.Body, extensions ...[]byte) error {
 }
 
 // orderAll sends all commands of a form, in order. It tries them first, and sends none if one would
-// be refused.
+// be refused. The command about a domain, which alone can wait for review, comes last.
 func (v *visit) orderAll(steps ...step) (err error) {
 	all := make([]*Order, len(steps))
 	for i, s := range steps {
@@ -64,16 +60,11 @@ func (v *visit) orderAll(steps ...step) (err error) {
 	for i, order := range all {
 		if i == len(all)-1 {
 			order.Request = v.lastRequestID()
-			if v.isPending {
-				order.Request.Digest = afterPendingStep
-			}
 		}
-		isPending, err := v.send(order)
-		if err != nil {
+		if v.isPending, err = v.send(order); err != nil {
 			return err
 		}
-		v.isPending = v.isPending || isPending
-		if steps[i].Saved != "" && !isPending {
+		if steps[i].Saved != "" {
 			v.savedParts = append(v.savedParts, steps[i].Saved)
 		}
 	}

@@ -121,10 +121,9 @@ func leadsTo(location string) func(*visit, *fsmpb.Result) (*page, error) {
 // leadsToResult is the Answer of a form whose result page needs no values.
 func leadsToResult(v *visit, _ *fsmpb.Result) (*page, error) { return v.result(), nil }
 
-// isPending reports whether the result of a form's last command says that a part of the form waits
-// for manual review.
+// isPending reports whether the result of a form's last command says that it waits for manual review.
 func isPending(result *fsmpb.Result) bool {
-	return registry.Code(result.GetCode()) == registry.CodeOKPending || result.GetRequestDigest() == afterPendingStep
+	return registry.Code(result.GetCode()) == registry.CodeOKPending
 }
 
 // answerSaved leads to the domain's page, with a message that the change is saved or waits for review.

@@ -61,7 +61,7 @@ type visit struct {
 	// attempt identifies a posted form, however often it is sent.
 	attempt        []byte
 	hasLastCommand bool
-	// isPending is set once an order waits for manual review.
+	// isPending is set if the form's last order waits for manual review.
 	isPending bool
 	// savedParts describe the steps of a change that have taken effect, so that the visitor can be
 	// told if a later step fails.
