@@ -9,6 +9,7 @@ import (
 
 	"cadastre/epp/orders"
 	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
 	"cadastre/query/disclose"
 	"cadastre/query/namestate"
@@ -320,4 +321,20 @@ func (v *visit) requireUnlocked() error {
 		return registry.CodeStatusProhibits
 	}
 	return nil
+}
+
+// answerSaved leads to the domain's page, with a message that the change is saved or waits for review.
+// Visitors who have removed their own contact see it above the list of their names.
+func answerSaved(v *visit, result *fsmpb.Result) (*page, error) {
+	path := v.namePath()
+	err := v.view(func(tx *store.ReadTx) error {
+		if !v.reaches(tx, anyRole) {
+			path = "/names"
+		}
+		return nil
+	})
+	if isPending(result) {
+		return seeOther(path + "?done=pending"), err
+	}
+	return seeOther(path + "?done=saved"), err
 }

@@ -13,12 +13,8 @@ import (
 	"net/http"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // A form that is sent again does nothing twice, on any node. Each form has a random token, and each
@@ -117,20 +113,6 @@ func (v *visit) lastRequestID() *fsmpb.RequestID {
 	}
 	v.hasLastCommand = true
 	return v.requestID(lastCommand)
-}
-
-// successOf returns the stored result of a request, or nil unless the request has succeeded.
-func (v *visit) successOf(id *fsmpb.RequestID) (success *fsmpb.Result, err error) {
-	err = v.view(func(tx *store.ReadTx) error {
-		stored, found := tx.Result(fsm.RequestID(&fsmpb.Command{RequestId: id}))
-		result := &fsmpb.Result{}
-		err := proto.Unmarshal(stored, result)
-		if found && registry.Code(result.GetCode()).IsSuccess() {
-			success = result
-		}
-		return err
-	})
-	return success, err
 }
 
 // submitOnce carries the form out unless that was done, and returns the result of its last command.

@@ -11,7 +11,6 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // The answer to a form is a redirect, so that a reload sends nothing. What the next page has to say
@@ -124,20 +123,4 @@ func leadsToResult(v *visit, _ *fsmpb.Result) (*page, error) { return v.result()
 // isPending reports whether the result of a form's last command says that it waits for manual review.
 func isPending(result *fsmpb.Result) bool {
 	return registry.Code(result.GetCode()) == registry.CodeOKPending
-}
-
-// answerSaved leads to the domain's page, with a message that the change is saved or waits for review.
-// Visitors who have removed their own contact see it above the list of their names.
-func answerSaved(v *visit, result *fsmpb.Result) (*page, error) {
-	path := v.namePath()
-	err := v.view(func(tx *store.ReadTx) error {
-		if !v.reaches(tx, anyRole) {
-			path = "/names"
-		}
-		return nil
-	})
-	if isPending(result) {
-		return seeOther(path + "?done=pending"), err
-	}
-	return seeOther(path + "?done=saved"), err
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
@@ -215,4 +217,18 @@ func pathTo(parts ...string) (path string) {
 // namePath returns the URL path of the page of the route's domain, or of one of its subpages.
 func (v *visit) namePath(below ...string) string {
 	return pathTo(append([]string{"names", strings.ToLower(v.r.PathValue("name"))}, below...)...)
+}
+
+// successOf returns the stored result of a request, or nil unless the request has succeeded.
+func (v *visit) successOf(id *fsmpb.RequestID) (success *fsmpb.Result, err error) {
+	err = v.view(func(tx *store.ReadTx) error {
+		stored, found := tx.Result(fsm.RequestID(&fsmpb.Command{RequestId: id}))
+		result := &fsmpb.Result{}
+		err := proto.Unmarshal(stored, result)
+		if found && registry.Code(result.GetCode()).IsSuccess() {
+			success = result
+		}
+		return err
+	})
+	return success, err
 }
