@@ -301,6 +301,11 @@ func (s *story) auditWish(p *person, w *wish, i item, open []*request) (isOver b
 		s.hold(!isDeleted, "%s of %v stays deleted and staff are not told, although %s paid what %s asked", i.Name, p, w.payment.id, w.request)
 	}
 	isOverdue := s.today().After(w.readOn.Add(120*day)) && s.today().After(w.payment.bookedOn.Add(30*day))
+	asksForRest := slices.ContainsFunc(open, func(r *request) bool { return r.Reference == w.request && r.Due > 0 })
+	if isOverdue && !isDeleted && asksForRest && w.usesCredit && hasMoneyBack { // a lock or waiting money has kept the name
+		s.excuse(askedToReplace, p, w, i)
+		return false
+	}
 	mayWait := isDeleted && (hasMoneyBack || n.lock != nil) // it has its excuse by now
 	s.hold(!isOverdue || mayWait, "%v has not got %s, although %s paid what %s asked", p, i.Name, w.payment.id, w.request)
 	return false

@@ -11,8 +11,8 @@ type excuse string
 
 // The excuses. Each rests on a rule in docs/reference/direct-sales.md.
 const (
-	// Money that the amount had counted on was returned or taken back, and the restore asks to replace it.
-	askedToReplace excuse = "asked to replace money for a restore"
+	// Money that the amount had counted on was returned or taken back, and a request asks to replace it.
+	askedToReplace excuse = "asked to replace money that went back"
 	// The account's money went back to the bank before the renewal was bought.
 	deletedAfterMoneyBack excuse = "deleted after money went back"
 	// Money without its reference became credit, and credit goes to the oldest request.
