@@ -24,6 +24,8 @@ type mistake struct {
 	lastDocument string
 	// paidByCredit is the part of the request's earlier sales that the holder's credit had paid.
 	paidByCredit amount
+	// paidByOthers is the part of the request's sales that other mistakes had paid, which became a debt when those were taken back.
+	paidByOthers amount
 	// settled is how much of the holder's other debts the money has paid: directly, by a credit note for what it
 	// bought, or as the credit from which another mistake was taken back.
 	settled amount
@@ -158,6 +160,9 @@ func (s *story) takeBack(m *mistake) {
 		if !other.isTakenBack {
 			other.settled += max(0, taken)
 		}
+		if !other.isTakenBack && other.request == m.request {
+			other.paidByOthers += debt
+		}
 	}
 	s.payRaisedAmounts(m.holder)
 	if debt == 0 {
@@ -194,7 +199,7 @@ func (s *story) payRaisedAmounts(p *person) {
 // unspentOn returns how much more has come for the request of a mistake than that has bought.
 func (s *story) unspentOn(m *mistake) amount {
 	bought := priceOf(s.request(m.request).itemsThatAre("done"))
-	return max(0, s.paidTowards(m)+m.paidByCredit-bought)
+	return max(0, s.paidTowards(m)+m.paidByCredit+m.paidByOthers-bought)
 }
 
 // paidTowards returns all that is booked for the request of a mistake, rightly or wrongly.
