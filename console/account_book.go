@@ -1,10 +1,13 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
+
+	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
@@ -239,4 +242,39 @@ func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 			return p, err
 		},
 	}, nil
+}
+
+// bookingValues returns the rows of a fee, a credit, a payment or a reversal.
+func bookingValues(tz timeZone, tx *store.ReadTx, c *fsmpb.BillingBook) []difference {
+	if row, found := tx.LedgerRow(c.GetUndoes()); found {
+		c = proto.CloneOf(c)
+		c.AmountMinor, c.Currency = cmp.Or(c.GetAmountMinor(), row.Amount.Minor()), row.Currency
+		return bookingRows(c, reversalText(tz, tx, row))
+	}
+	if c.GetInvoice() != "" || c.GetCurrency() == "" {
+		return nil
+	}
+	return bookingRows(c, keyText(c.GetKind()))
+}
+
+func reversalText(tz timeZone, tx *store.ReadTx, row *store.LedgerRow) string {
+	what, _ := ledgerKindNames(row.Kind)
+	text := "Reversal of the " + strings.ToLower(what) + " of " + tz.minute(row.At)
+	if request, found := tx.PaymentRequest(row.Request); found && request.CustomerNumber != 0 {
+		text += " for " + request.Reference
+	}
+	return text
+}
+
+func creditNoteRows(note *store.Invoice, customer uint64, text string) []difference {
+	buyer := string(note.Registrar)
+	if customer != 0 {
+		buyer = fmt.Sprint("customer ", customer)
+	}
+	return []difference{
+		{Subject: "Credit note to " + buyer + " for " + note.Corrects, After: text},
+		{Subject: "Without tax", After: formatMoney(note.Net.Neg(), note.Currency)},
+		{Subject: "Tax", After: formatMoney(note.TaxAmount.Neg(), note.Currency)},
+		{Subject: "Total", After: formatMoney(note.Gross().Neg(), note.Currency)},
+	}
 }

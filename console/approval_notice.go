@@ -11,9 +11,9 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/registry/idn"
-	"cadastre/store"
 )
 
 // maxProposalNotices is how many proposals a page names above its content.
@@ -73,17 +73,17 @@ func (req *request) isAbout(address string) bool {
 
 // proposalNotices names the proposals that wait for the object of the page, so that nobody proposes
 // the same again or makes them void unawares. A record tells of a manual review by itself.
-func (req *request) proposalNotices(tx *store.ReadTx) (notices []phrase) {
+func (req *request) proposalNotices(v *visible.View) (notices []phrase) {
 	if !req.isStaff() {
 		return nil
 	}
 	more := 0
-	for p := range req.visibleIn(tx).OldestUndecided(maxCountedProposals) {
+	for p := range v.OldestUndecided(maxCountedProposals) {
 		if p.Group == registry.ApproveRegistration || p.State == registry.ProposalDisputed {
 			continue
 		}
 		verb, body := p.Outline()
-		if !req.isAbout(objectOfProposal(p.Proposal, verb, body).URL) || fsm.Rules().IsOutdated(tx, p.Proposal) {
+		if !req.isAbout(objectOfProposal(p.Proposal, verb, body).URL) || v.IsOutdated(p) {
 			continue
 		}
 		if len(notices) == maxProposalNotices {

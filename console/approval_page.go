@@ -69,12 +69,12 @@ func (req *request) readProposal() (*proposalView, error) {
 
 func (p *proposalView) describeEffects(tz timeZone, tx *store.ReadTx, v *visible.View) {
 	if p.waits {
-		p.before, p.warnings = "Now", commandWarnings(tx, p.body)
+		p.before, p.warnings = "Now", commandWarnings(tx, v, p.body)
 	}
 	var seen *registry.TLD
 	put, isPolicy := p.body.(*fsmpb.TLDPut)
 	if isPolicy {
-		seen = policyBefore(tx, p.Proposal)
+		seen = v.PolicyBefore(p.Proposal)
 	}
 	switch labels := labelChangeOf(tx, p.body); {
 	case seen != nil && (!p.waits || p.isOutdated): // a policy is sent whole, and only the one that it was made from shows what its author changed
@@ -334,4 +334,46 @@ func decidingProposal(approves bool) func(*request) (*change, error) {
 			},
 		}, nil
 	}
+}
+
+// rowsOf returns the rows of the proposal's body, or of a part of it. While the proposal waits, they
+// are the rows that its author saw, with the present values. Afterwards the state is no longer the
+// one that it was to change, so they have only its own values.
+func (p *proposalView) rowsOf(tz timeZone, tx *store.ReadTx, v *visible.View, body proto.Message) []difference {
+	if p.waits {
+		return commandEffects(tz, tx, v, body)
+	}
+	return commandValues(tz, tx, body)
+}
+
+// listProposedNames lists all names of a proposal, of which its page shows only the first.
+func listProposedNames(req *request) (*list, error) {
+	p, err := req.readProposal()
+	if err != nil {
+		return nil, err
+	}
+	l := &list{
+		Head:  head{Title: p.title, Crumbs: p.crumbs(), Subtitle: p.state + ". " + p.counts},
+		Empty: "The proposal changes no list of names.", Columns: []column{{Name: "name", Label: "Name"}, {}, {Name: "proposed", Label: "Proposed"}},
+	}
+	if p.waits {
+		l.Columns[1] = column{Name: "now", Label: "Now"}
+	}
+	l.Each = func(after string, yield func(row) bool) error {
+		first, err := strconv.Atoi(cmp.Or(after, "0"))
+		if err != nil || first < 0 {
+			return invalid("after", "The address names no place in this list")
+		}
+		return req.view(func(tx *store.ReadTx) error {
+			v := req.visibleIn(tx)
+			for i := first; i < listLength(p.body); i++ {
+				rows := p.rowsOf(req.zone, tx, v, withOneName(p.body, i))
+				if len(rows) > 0 && !yield(row{Cursor: fmt.Sprint(i + 1), Cells: effectCells(rows[0])}) {
+					break
+				}
+			}
+			return nil
+		})
+	}
+	return l, nil
 }

@@ -8,9 +8,9 @@ import (
 
 	"cadastre/admin/labellist"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/registry/money"
-	"cadastre/store"
 )
 
 const (
@@ -71,30 +71,11 @@ func ruleChanges(old, next *registry.ApprovalRules) []difference {
 	return slices.DeleteFunc(withPresent(ruleValues(next), ruleValues(old)), func(d difference) bool { return d.Before == d.After })
 }
 
-// approversOf returns the members of staff who are known to have the role of a rule for all TLDs.
-// The registry does not know the holders of a certificate who are not listed and have never logged in.
-func approversOf(tx *store.ReadTx, group registry.ApprovalGroup) (names []string) {
-	add := func(p *registry.Person) {
-		if p.Registrar == "" && p.Name != registry.Others && p.Has(group.Role()) && len(p.TLDs) == 0 {
-			names = append(names, p.Name)
-		}
-	}
-	for _, p := range tx.People() {
-		add(p)
-	}
-	tx.EachLogins(func(logins *registry.Logins) {
-		if p, found := tx.ConsolePerson(logins.Registrar, logins.Name); found {
-			add(p)
-		}
-	})
-	return slices.Compact(slices.Sorted(slices.Values(names)))
-}
-
 // ruleWarnings warns of rules that one person can remove again, and of those that nobody may be able to meet.
-func ruleWarnings(tx *store.ReadTx, next *registry.ApprovalRules) (warnings []string) {
+func ruleWarnings(v *visible.View, next *registry.ApprovalRules) (warnings []string) {
 	var lacking []string
 	for _, group := range next.Groups {
-		if role := group.Role().String(); len(approversOf(tx, group)) < 2 && !slices.Contains(lacking, role) {
+		if role := group.Role().String(); len(v.Approvers(group)) < 2 && !slices.Contains(lacking, role) {
 			lacking = append(lacking, role)
 		}
 	}
@@ -120,8 +101,8 @@ func showApprovalRules(req *request) error {
 		groups.Columns[3].Label = "Known to have it"
 	}
 	limits := recordSection{Title: "Limits"}
-	err := req.view(func(tx *store.ReadTx) error {
-		rules := tx.ApprovalRules()
+	err := req.readVisible(func(v *visible.View) error {
+		rules := v.ApprovalRules()
 		if len(rules.Groups) > 0 {
 			h.Subtitle = counted(len(rules.Groups), "kind of change waits", "kinds of change wait") + " for a second person, and so do invitations of staff."
 		}
@@ -132,7 +113,7 @@ func showApprovalRules(req *request) error {
 				takes.Class = "st nw"
 			}
 			groups.Rows = append(groups.Rows, row{Cells: []cell{
-				{Text: values[i].Subject}, takes, {Text: group.Role().String()}, valueCell(strings.Join(approversOf(tx, group), ", ")),
+				{Text: values[i].Subject}, takes, {Text: group.Role().String()}, valueCell(strings.Join(v.Approvers(group), ", ")),
 			}})
 		}
 		for _, limit := range values[len(groups.Rows):] {
@@ -148,8 +129,8 @@ func showApprovalRules(req *request) error {
 
 func changeApprovalRules(req *request) (*change, error) {
 	var old registry.ApprovalRules
-	err := req.view(func(tx *store.ReadTx) error {
-		old = tx.ApprovalRules()
+	err := req.readVisible(func(v *visible.View) error {
+		old = v.ApprovalRules()
 		return nil
 	})
 	groups := field{Name: "rule", Label: "A second person approves", Kind: fieldTicks, Hint: "Under any rule, a second person also approves invitations of staff."}

@@ -9,10 +9,12 @@ import (
 	"strings"
 
 	"cadastre/cluster/calls"
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/query/visible"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -87,7 +89,8 @@ func paymentActions(p *invoice.BankPayment) (links []link) {
 	add := func(text, path string, pairs ...string) {
 		links = append(links, link{Text: text, URL: withQuery(path, append(pairs, "key", key)...)})
 	}
-	switch to := cmp.Or(p.Name, p.Request, onlySuggestion(p)); {
+	to := cmp.Or(p.Name, p.Request, onlySuggestion(p))
+	switch {
 	case p.State == string(store.BankBooked):
 	case p.HasWaitingSurplus():
 		add("Choose names or credit", "/billing/surplus")
@@ -277,4 +280,60 @@ func (req *request) planDecisions(verb, registrar string) (*plan, error) {
 		}
 		return p.notePayee(v, registrar)
 	})
+}
+
+// previewImport returns what an import would do, and the rows that show it.
+func (req *request) previewImport(c *fsmpb.BillingImport) (planned *invoice.ImportPlan, rows []difference, err error) {
+	err = req.view(func(tx *store.ReadTx) (err error) {
+		if planned, err = invoice.PlanImport(tx, c); err == nil {
+			rows = importDifferences(tx, req.visibleIn(tx), planned)
+		}
+		return err
+	})
+	return planned, rows, err
+}
+
+// importDifferences has a row for each payment. It says whether a customer pays what is due.
+func importDifferences(tx *store.ReadTx, v *visible.View, planned *invoice.ImportPlan) (rows []difference) {
+	paid := map[string]money.Amount{} // by earlier rows
+	for _, p := range planned.Payments {
+		d := difference{Subject: paymentText(&p), After: outcomeText(tx, p, (*invoice.BankPayment).Planned)}
+		isBooked := p.Number == 0 && p.State == string(store.BankBooked) && p.Rest == ""
+		if b, found := v.Bill(p.Request); found && isBooked {
+			d.After += ": " + coverText(p.Value(), b.Due.Minus(paid[p.Request]).AtLeastZero(), p.Currency)
+			paid[p.Request] = paid[p.Request].Plus(p.Value())
+		}
+		rows = append(rows, d)
+	}
+	return rows
+}
+
+func coverText(paid, due money.Amount, currency string) string {
+	switch {
+	case paid.Less(due):
+		return formatMoney(due.Minus(paid), currency) + " too little"
+	case paid.Greater(due):
+		return formatMoney(paid.Minus(due), currency) + " more than is due"
+	default:
+		return "paid in full"
+	}
+}
+
+// outcomeText says what becomes of a payment. Unlike the command line, it names the registrar, and
+// describes the entries of which the payment may be a duplicate.
+func outcomeText(tx *store.ReadTx, p invoice.BankPayment, say func(*invoice.BankPayment) string) string {
+	p.Registrar = sponsorName(tx, registry.RegistrarID(p.Registrar))
+	return upperFirst(strings.Replace(say(&p), billing.LedgerRowsText(p.SimilarRows), similarText(tx, p.SimilarRows), 1))
+}
+
+// similarText returns "the 24.20 EUR booked on 5 Jan 2027 (entry 12)" for rows of the ledger.
+func similarText(tx *store.ReadTx, numbers []uint64) string {
+	var parts []string
+	for _, number := range numbers {
+		if row, found := tx.LedgerRow(number); found {
+			day := cmp.Or(row.BookedOn, tx.Calendar().Day(row.At)).Format(dayLayout)
+			parts = append(parts, fmt.Sprintf("the %s booked on %s (entry %d)", formatMoney(row.Amount, row.Currency), day, number))
+		}
+	}
+	return strings.Join(parts, " or ")
 }

@@ -1,20 +1,12 @@
 package console
 
 import (
-	"cmp"
-	"fmt"
-	"strings"
 	"unicode/utf8"
 
 	"cadastre/admin/bankfile"
-	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/textfile"
 	"cadastre/query/invoice"
-	"cadastre/query/visible"
-	"cadastre/registry"
-	"cadastre/registry/money"
-	"cadastre/store"
 )
 
 func importStatement(req *request) (*change, error) {
@@ -62,17 +54,11 @@ func (req *request) planStatement(t *bankTable) (*plan, error) {
 		return nil, err
 	}
 	p := &plan{Lines: []string{req.reasoned(line...)}, Reason: "Bank statement", Dangerous: true}
-	var planned *invoice.ImportPlan
-	err = req.view(func(tx *store.ReadTx) (err error) {
-		if planned, err = invoice.PlanImport(tx, file.Import); err == nil {
-			p.Rows = importDifferences(tx, req.visibleIn(tx), planned)
-		}
-		return err
-	})
+	planned, rows, err := req.previewImport(file.Import)
 	if err != nil {
 		return nil, err
 	}
-	p.Notes, p.Warnings = append(file.Notes, planned.Summary()), planned.Warnings()
+	p.Rows, p.Notes, p.Warnings = rows, append(file.Notes, planned.Summary()), planned.Warnings()
 	if planned.Booked+planned.Waiting > 0 {
 		p.Button = "Import " + counted(planned.Booked+planned.Waiting, "payment", "payments")
 	} else if planned.HasNews() {
@@ -84,49 +70,4 @@ func (req *request) planStatement(t *bankTable) (*plan, error) {
 		return &outcome{Message: invoice.CountsOf(result).Summary()}, err
 	}
 	return p, nil
-}
-
-// importDifferences has a row for each payment. It says whether a customer pays what is due.
-func importDifferences(tx *store.ReadTx, v *visible.View, planned *invoice.ImportPlan) (rows []difference) {
-	paid := map[string]money.Amount{} // by earlier rows
-	for _, p := range planned.Payments {
-		d := difference{Subject: paymentText(&p), After: outcomeText(tx, p, (*invoice.BankPayment).Planned)}
-		isBooked := p.Number == 0 && p.State == string(store.BankBooked) && p.Rest == ""
-		if b, found := v.Bill(p.Request); found && isBooked {
-			d.After += ": " + coverText(p.Value(), b.Due.Minus(paid[p.Request]).AtLeastZero(), p.Currency)
-			paid[p.Request] = paid[p.Request].Plus(p.Value())
-		}
-		rows = append(rows, d)
-	}
-	return rows
-}
-
-func coverText(paid, due money.Amount, currency string) string {
-	switch {
-	case paid.Less(due):
-		return formatMoney(due.Minus(paid), currency) + " too little"
-	case paid.Greater(due):
-		return formatMoney(paid.Minus(due), currency) + " more than is due"
-	default:
-		return "paid in full"
-	}
-}
-
-// outcomeText says what becomes of a payment. Unlike the command line, it names the registrar, and
-// describes the entries of which the payment may be a duplicate.
-func outcomeText(tx *store.ReadTx, p invoice.BankPayment, say func(*invoice.BankPayment) string) string {
-	p.Registrar = sponsorName(tx, registry.RegistrarID(p.Registrar))
-	return upperFirst(strings.Replace(say(&p), billing.LedgerRowsText(p.SimilarRows), similarText(tx, p.SimilarRows), 1))
-}
-
-// similarText returns "the 24.20 EUR booked on 5 Jan 2027 (entry 12)" for rows of the ledger.
-func similarText(tx *store.ReadTx, numbers []uint64) string {
-	var parts []string
-	for _, number := range numbers {
-		if row, found := tx.LedgerRow(number); found {
-			day := cmp.Or(row.BookedOn, tx.Calendar().Day(row.At)).Format(dayLayout)
-			parts = append(parts, fmt.Sprintf("the %s booked on %s (entry %d)", formatMoney(row.Amount, row.Currency), day, number))
-		}
-	}
-	return strings.Join(parts, " or ")
 }

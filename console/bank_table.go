@@ -8,7 +8,7 @@ import (
 
 	"cadastre/admin/bankfile"
 	"cadastre/internal/textfile"
-	"cadastre/store"
+	"cadastre/query/visible"
 )
 
 const (
@@ -35,23 +35,21 @@ func (req *request) openBankTable() (*bankTable, error) {
 	if req.value("file") == "" || bankfile.IsXML(content) {
 		return nil, nil
 	}
-	var last store.BankLayout
+	var last visible.BankLayout
 	var currencies []string
-	err := req.view(func(tx *store.ReadTx) error {
-		last = tx.BankLayout()
-		for _, a := range tx.SettingsInForce().BankAccounts {
-			currencies = append(currencies, a.Currency)
-		}
+	err := req.readVisible(func(v *visible.View) error {
+		last, currencies = v.LastBankLayout(), v.BankCurrencies()
 		return nil
 	})
 	t := &bankTable{request: req, isNew: req.value("table") != digest(req.value("file"))}
 	req.r.Form.Set("table", digest(req.value("file")))
-	if t.readSample(content, last); !t.isNew || t.sample == nil {
+	t.readSample(content, last)
+	if !t.isNew || t.sample == nil {
 		return t, err
 	}
 	places, isKnown := t.sample.Places(last.Columns)
 	if t.isKnown = isKnown && len(last.Columns) > 0; !t.isKnown {
-		last = store.BankLayout{}
+		last = visible.BankLayout{}
 		places, _ = t.sample.Places(nil)
 	}
 	for _, meaning := range bankfile.Fields() {
@@ -70,7 +68,7 @@ func (req *request) openBankTable() (*bankTable, error) {
 }
 
 // readSample reads the headings in the chosen encoding. For a new file, it chooses the first that fits.
-func (t *bankTable) readSample(content []byte, last store.BankLayout) {
+func (t *bankTable) readSample(content []byte, last visible.BankLayout) {
 	encodings := []string{t.value("encoding")}
 	if t.isNew {
 		encodings = []string{"", cmp.Or(t.value("encoding"), last.Encoding, usualLegacyEncoding)}
@@ -145,7 +143,8 @@ func (t *bankTable) columnFields() []field {
 		{Name: "currency", Label: "Column of the currency"}, {Name: "status", Label: "Column that says booked or pending"},
 	}
 	for i := range fields {
-		if fields[i].Name = columnPrefix + fields[i].Name; fields[i].Kind == "" {
+		fields[i].Name = columnPrefix + fields[i].Name
+		if fields[i].Kind == "" {
 			fields[i].Kind, fields[i].Options = fieldSelect, append([]option{{Label: "None"}}, headings...)
 		}
 	}

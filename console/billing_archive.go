@@ -11,7 +11,6 @@ import (
 	"cadastre/query/invoice/pdf"
 	"cadastre/query/visible"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 const invoiceArchivePath = "/billing/archive"
@@ -28,11 +27,11 @@ func downloadInvoices(req *request) error {
 	}
 	defer req.server.exports.Release(req.Registrar)
 	var all []invoice.Invoice
-	err = req.view(func(tx *store.ReadTx) (err error) {
-		if month > tx.Books().Closed {
+	err = req.readVisible(func(v *visible.View) (err error) {
+		if !v.IsClosed(month) {
 			return notFound("This month is not closed yet, so it may get further invoices")
 		}
-		all, err = invoice.List(tx, &invoice.Request{Month: month})
+		all, err = v.InvoicesOf(month)
 		return err
 	})
 	if err != nil {

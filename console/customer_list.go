@@ -7,38 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/query/search"
 	"cadastre/query/visible"
-	"cadastre/registry"
-	"cadastre/store"
 )
 
-const (
-	customersPath = "/customers"
-	// maxFoundContacts limits the contacts whose customers a filter by name finds.
-	maxFoundContacts = 2000
-)
-
-// customersFitting returns the customers that a filter means: by their number, a contact's id, a
-// domain name of theirs or, if the viewer may see that, by their name or address.
-func (req *request) customersFitting(tx *store.ReadTx, typed string) map[uint64]bool {
-	v, text := req.visibleIn(tx), search.Pasted(typed)
-	found := map[uint64]bool{tx.CustomerOf(registry.ContactID(text)): true}
-	if c, err := v.Customer(numberOf("customer", text), ""); err == nil {
-		found[c.Number] = true
-	}
-	if d, exists := tx.Domain(storedName(text)); exists {
-		found[tx.CustomerOf(d.Registrant)] = true
-	}
-	if v.SeesCustomers() && req.house != "" {
-		ids, _ := search.Contacts(req.ctx, tx, req.house, text, "", maxFoundContacts)
-		for _, id := range ids {
-			found[tx.CustomerOf(id)] = true
-		}
-	}
-	delete(found, 0)
-	return found
-}
+const customersPath = "/customers"
 
 func listCustomers(req *request) (*list, error) {
 	l := &list{
@@ -56,15 +28,19 @@ func listCustomers(req *request) (*list, error) {
 		if err != nil {
 			return err
 		}
-		return req.view(func(tx *store.ReadTx) error {
-			numbers := req.visibleIn(tx).CustomerNumbers(before)
-			if q := req.value("q"); q != "" {
-				found := slices.Sorted(maps.Keys(req.customersFitting(tx, q)))
+		fitting, err := req.findCustomers(req.value("q"))
+		if err != nil {
+			return err
+		}
+		return req.readVisible(func(v *visible.View) error {
+			numbers := v.CustomerNumbers(before)
+			if req.value("q") != "" {
+				found := slices.Sorted(maps.Keys(fitting))
 				slices.Reverse(found)
 				numbers = slices.Values(found)
 			}
 			for number := range numbers {
-				if number < before && !yield(req.customerRow(tx, number)) {
+				if number < before && !yield(req.customerRow(v, number)) {
 					break
 				}
 			}
@@ -79,21 +55,14 @@ func listCustomers(req *request) (*list, error) {
 	})
 }
 
-func (req *request) customerRow(tx *store.ReadTx, number uint64) row {
+func (req *request) customerRow(v *visible.View, number uint64) row {
 	const maxListed = 3
-	v := req.visibleIn(tx)
-	var names []string
+	contact, names := v.SampleOfCustomer(number, maxListed+1)
 	var register []link
-	links := tx.CustomerLinks(number, maxListed+1)
-	for _, l := range links {
-		names = append(names, asTexts(tx.ContactUsers(l.Contact, maxListed+1))...)
+	if contact != "" {
+		register = req.allowed([]link{registrationFor(string(contact))})
 	}
-	if len(links) > 0 {
-		register = req.allowed([]link{registrationFor(string(links[0].Contact))})
-	}
-	slices.Sort(names)
-	names = slices.Compact(names)
-	domains := strings.Join(names[:min(len(names), maxListed)], ", ")
+	domains := strings.Join(asTexts(names[:min(len(names), maxListed)]), ", ")
 	if len(names) > maxListed {
 		domains += " and more"
 	}

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,8 +15,10 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/privacy"
 	"cadastre/query/history"
+	"cadastre/query/invoice"
 	"cadastre/query/visible"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -25,7 +28,7 @@ import (
 func (req *request) withEffects(body proto.Message, p *plan) (*plan, error) {
 	return p, req.view(func(tx *store.ReadTx) error {
 		p.Rows = commandEffects(req.zone, tx, req.visibleIn(tx), body)
-		p.Warnings = append(p.Warnings, commandWarnings(tx, body)...)
+		p.Warnings = append(p.Warnings, commandWarnings(tx, req.visibleIn(tx), body)...)
 		return nil
 	})
 }
@@ -91,9 +94,9 @@ func commandEffects(tz timeZone, tx *store.ReadTx, v *visible.View, body proto.M
 		old, _ := tx.TLD(registry.DomainName(c.GetName()))
 		return policyRows(tz, old, proposedPolicy(old, c), tx.Now())
 	case *fsmpb.PersonSet:
-		return personRows(presentPerson(tx, c.GetRegistrar(), c.GetName()), c)
+		return personRows(v.Person(registry.RegistrarID(c.GetRegistrar()), c.GetName()), c)
 	case *fsmpb.PersonRemove:
-		return personDifferences(presentPerson(tx, c.GetRegistrar(), c.GetName()), &registry.Person{})
+		return personDifferences(v.Person(registry.RegistrarID(c.GetRegistrar()), c.GetName()), &registry.Person{})
 	case *fsmpb.ApprovalRules:
 		return ruleChanges(new(tx.ApprovalRules()), rulesIn(c))
 	}
@@ -148,18 +151,18 @@ func rowsOfNames(names []string, rowOf func(name string) difference) (rows []dif
 }
 
 // commandWarnings returns the harm that a command would do in the present state.
-func commandWarnings(tx *store.ReadTx, body proto.Message) []string {
+func commandWarnings(tx *store.ReadTx, v *visible.View, body proto.Message) []string {
 	switch c := body.(type) {
 	case *fsmpb.DomainServerDelete:
 		if d, found := tx.Domain(registry.DomainName(c.GetName())); found && (c.GetNow() || isFreedByDeletion(tx, d)) {
 			return []string{plans.FinalDeletionText([]string{c.GetName()})}
 		}
 	case *fsmpb.PersonSet:
-		return personWarnings(tx, c)
+		return personWarnings(v, c)
 	case *fsmpb.PersonRemove:
-		return lastManagerWarnings(tx, presentPerson(tx, c.GetRegistrar(), c.GetName()), &registry.Person{})
+		return lastManagerWarnings(v, v.Person(registry.RegistrarID(c.GetRegistrar()), c.GetName()), &registry.Person{})
 	case *fsmpb.ApprovalRules:
-		return ruleWarnings(tx, rulesIn(c))
+		return ruleWarnings(v, rulesIn(c))
 	}
 	return nil
 }
@@ -310,4 +313,71 @@ func factDifferences(before, after history.Facts) (rows []difference) {
 		rows = append(rows, difference{Subject: keyText(d.Name), Before: strings.Join(d.Before, "; "), After: strings.Join(d.After, "; ")})
 	}
 	return rows
+}
+
+// registrarEffects returns the rows of an update of a registrar, with its present values.
+func registrarEffects(tz timeZone, tx *store.ReadTx, c *fsmpb.RegistrarUpdate) []difference {
+	r, found := tx.Registrar(registry.RegistrarID(c.GetId()))
+	if !found {
+		return registrarValues(tz, tx, c)
+	}
+	account, _ := r.Account(c.GetAccountCurrency())
+	present := newRegistrarUpdate()
+	present.Id, present.AccountCurrency = c.GetId(), c.GetAccountCurrency()
+	present.State, present.House = new(uint32(r.State)), new(r.House)
+	present.CreditLimitMinor, present.LowBalanceMinor = new(account.CreditLimitMinor), new(account.LowBalanceMinor)
+	for _, s := range registrarSettings(r, present) {
+		switch into := s.into.(type) {
+		case **string:
+			*into = new(fmt.Sprint(s.have))
+		case **uint32:
+			number, _ := s.have.(uint32)
+			*into = &number
+		}
+	}
+	rest := proto.CloneOf(c)
+	rest.Billing = nil
+	rows := withPresent(registrarValues(tz, tx, rest), registrarValues(tz, tx, present))
+	if c.GetBilling() == nil {
+		return rows
+	}
+	var before *fsmpb.Command
+	if details, err := invoice.ReadDetails(tx, r.ID); err == nil {
+		before, _ = details.Own.Command(c.GetId()) // what is stored has passed the same checks
+	}
+	return append(rows, fieldWriter{zone: tz}.changes(before.GetRegistrarUpdate().GetBilling(), c.GetBilling())...)
+}
+
+// registrarValues returns the rows of an update of a registrar, in the words of the forms for its account.
+func registrarValues(tz timeZone, tx *store.ReadTx, c *fsmpb.RegistrarUpdate) (rows []difference) {
+	currency := c.GetAccountCurrency()
+	if r, found := tx.Registrar(registry.RegistrarID(c.GetId())); found {
+		currency = cmp.Or(currency, r.Currency)
+	}
+	rest := proto.CloneOf(c)
+	rest.Id, rest.AccountCurrency = "", ""
+	if c.DepositMinor != nil {
+		rows = depositRows(c, currency)
+		rest.DepositMinor, rest.DepositReference, rest.DepositBookedOn = nil, "", ""
+	}
+	if c.CreditLimitMinor != nil {
+		rows = append(rows, difference{Subject: "The credit limit", After: formatAmount(money.Of(c.GetCreditLimitMinor()), currency)})
+		rest.CreditLimitMinor = nil
+		if c.GetAccountCurrency() != "" {
+			rows = append(rows, difference{Subject: "Account", After: currency})
+		}
+	}
+	if proto.Size(rest.GetPublic()) == 0 {
+		rest.Public = nil
+	}
+	return append(rows, fieldWriter{tz, currency}.values(rest)...)
+}
+
+// settingsEffects compares new billing settings with those in force.
+func settingsEffects(tz timeZone, tx *store.ReadTx, c *fsmpb.BillingSettings) []difference {
+	var before *fsmpb.Command
+	if settings, err := invoice.ReadSettings(tx, 0); err == nil {
+		before, _ = settings.Command() // what is stored has passed the same checks
+	}
+	return fieldWriter{zone: tz}.changes(before.GetBillingSettings(), c)
 }

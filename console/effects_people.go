@@ -2,13 +2,12 @@ package console
 
 import (
 	"bytes"
-	"cmp"
 	"slices"
 	"time"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/visible"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // personIn returns the person as the command describes them.
@@ -27,12 +26,6 @@ func personIn(c *fsmpb.PersonSet) *registry.Person {
 	return p
 }
 
-// presentPerson returns a person without roles if there is none of this name.
-func presentPerson(tx *store.ReadTx, registrar, name string) *registry.Person {
-	p, _ := tx.Person(registry.RegistrarID(registrar), name)
-	return cmp.Or(p, &registry.Person{Name: name, Registrar: registry.RegistrarID(registrar)})
-}
-
 // personRows compares a person with what the command makes of them.
 func personRows(old *registry.Person, c *fsmpb.PersonSet) []difference {
 	rows := personDifferences(old, personIn(c))
@@ -46,35 +39,32 @@ func personRows(old *registry.Person, c *fsmpb.PersonSet) []difference {
 }
 
 // personWarnings returns the harm in setting the roles and logins of a registrar's person.
-func personWarnings(tx *store.ReadTx, c *fsmpb.PersonSet) []string {
-	old, next := presentPerson(tx, c.GetRegistrar(), c.GetName()), personIn(c)
+func personWarnings(v *visible.View, c *fsmpb.PersonSet) []string {
+	old, next := v.Person(registry.RegistrarID(c.GetRegistrar()), c.GetName()), personIn(c)
 	if next.Registrar == "" {
 		return nil
 	}
-	warnings := lastManagerWarnings(tx, old, next)
-	logins := tx.LoginsOf(next.Registrar, next.Name)
+	warnings := lastManagerWarnings(v, old, next)
+	hasPasskey, isInvited := v.LoginsOf(next, time.Now())
 	keepsLogins := (len(old.CertificateSHA256) == 0 || bytes.Equal(old.CertificateSHA256, next.CertificateSHA256)) &&
 		(old.OpenID.Subject == "" || old.OpenID == next.OpenID)
-	staysInvited := logins.Invitation.IsOpen(time.Now()) && slices.Equal(old.Roles, next.Roles)
+	staysInvited := isInvited && slices.Equal(old.Roles, next.Roles)
 	switch {
 	case c.GetInvitation() != nil && len(old.Roles) > 0:
 		warnings = append(warnings,
 			next.Name+" is known already. Whoever has the link can log in as that person, which ends the earlier passkeys and sessions.")
 	case c.GetInvitation() != nil, len(next.CertificateSHA256) > 0, next.OpenID.Subject != "":
-	case !keepsLogins || (len(logins.Passkeys) == 0 && !staysInvited):
+	case !keepsLogins || (!hasPasskey && !staysInvited):
 		warnings = append(warnings, next.Name+" will have no way to log in. Send an invitation afterwards, or enter a certificate or an OpenID identity.")
 	}
 	return warnings
 }
 
 // lastManagerWarnings warns if the change from old to next leaves a registrar without a manager.
-func lastManagerWarnings(tx *store.ReadTx, old, next *registry.Person) []string {
-	isOther := func(p *registry.Person) bool {
-		return p.Registrar == old.Registrar && p.Name != old.Name && slices.Contains(p.Roles, registry.ManagerRole)
-	}
-	if !slices.Contains(old.Roles, registry.ManagerRole) || slices.Contains(next.Roles, registry.ManagerRole) || slices.ContainsFunc(tx.People(), isOther) {
+func lastManagerWarnings(v *visible.View, old, next *registry.Person) []string {
+	if !slices.Contains(old.Roles, registry.ManagerRole) || slices.Contains(next.Roles, registry.ManagerRole) || v.HasOtherManager(old) {
 		return nil
 	}
-	return []string{old.Name + " is the last manager of " + sponsorName(tx, old.Registrar) +
+	return []string{old.Name + " is the last manager of " + v.Party(old.Registrar).Name +
 		". Afterwards only the registry's staff can change its people. Make somebody else a manager first."}
 }

@@ -62,7 +62,7 @@ func (req *request) planInvitation(r *registry.Registrar) (*plan, error) {
 		p.Do = req.inviteByLink(p.Commands[0])
 	}
 	err := req.view(func(tx *store.ReadTx) error {
-		old := presentPerson(tx, string(r.ID), name)
+		old := req.visibleIn(tx).Person(r.ID, name)
 		set.CertificateSha256, set.OpenidIssuer, set.OpenidSubject = old.CertificateSHA256, old.OpenID.Issuer, old.OpenID.Subject
 		if len(set.GetRoles()) == 0 {
 			for _, role := range old.Roles {

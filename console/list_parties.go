@@ -8,8 +8,6 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/query/listing"
 	"cadastre/query/visible"
-	"cadastre/registry"
-	"cadastre/store"
 )
 
 // This file puts names in the place of the ids of registrars and direct customers.
@@ -22,9 +20,9 @@ func (c column) hasRegistrars() bool {
 // registrarNames maps the id of each registrar to its name.
 func (req *request) registrarNames() (map[string]string, error) {
 	names := map[string]string{}
-	return names, req.view(func(tx *store.ReadTx) error {
-		for _, r := range tx.Registrars() {
-			names[string(r.ID)] = cmp.Or(r.Name, string(r.ID))
+	return names, req.readVisible(func(v *visible.View) error {
+		for _, r := range v.Parties() {
+			names[string(r.ID)] = r.Name
 		}
 		return nil
 	})
@@ -91,47 +89,17 @@ func (req *request) nameCustomers(l *list, rows []row) error {
 	})
 }
 
-// sponsorOptions returns the registrars in the order of their names, after an option for none.
-func (req *request) sponsorOptions(tx *store.ReadTx, none string) []option {
-	var options []option
-	bearers := map[string]int{}
-	for _, r := range tx.Registrars() {
-		options = append(options, option{string(r.ID), cmp.Or(r.Name, string(r.ID))})
-		bearers[r.Name]++
-	}
-	for i, o := range options {
-		if bearers[o.Label] > 1 {
-			options[i].Label += " (" + o.Value + ")"
-		}
-	}
-	listing.SortAsWritten(req.alphabetIn(tx), options, func(o option) string { return o.Label })
-	return slices.Insert(options, 0, option{Label: none})
-}
-
-// withRegistrarChoice turns the field with a name, if there is one, into a choice among the registrars.
-func (req *request) withRegistrarChoice(fields []field, name, none string) ([]field, error) {
-	return fields, req.view(func(tx *store.ReadTx) error {
-		if at := slices.IndexFunc(fields, func(f field) bool { return f.Name == name }); at >= 0 {
-			fields[at].Kind, fields[at].Options = fieldSelect, req.sponsorOptions(tx, none)
-		}
-		return nil
-	})
-}
-
 // actorIn returns the value of a field that asks for a person or a registrar. If that is the name
 // of a registrar, it returns the registrar's id.
 func (req *request) actorIn(name string) (actor string, err error) {
 	actor = req.value(name)
-	err = req.view(func(tx *store.ReadTx) error {
-		_, isID := tx.Registrar(registry.RegistrarID(actor))
-		isPerson := func(p *registry.Person) bool {
-			return req.seesRegistrar(p.Registrar) && strings.EqualFold(p.Name, actor)
-		}
-		if actor == "" || isID || slices.ContainsFunc(tx.People(), isPerson) {
+	err = req.readVisible(func(v *visible.View) error {
+		hasID := func(r visible.Party) bool { return string(r.ID) == actor }
+		if actor == "" || slices.ContainsFunc(v.Parties(), hasID) || v.HasPerson(actor) {
 			return nil
 		}
 		var ids []string
-		for _, r := range tx.Registrars() {
+		for _, r := range v.Parties() {
 			if req.seesRegistrar(r.ID) && plainWords(r.Name) == plainWords(actor) {
 				ids = append(ids, string(r.ID))
 			}

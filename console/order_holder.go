@@ -2,7 +2,6 @@ package console
 
 import (
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -79,7 +78,7 @@ func (o *ordering) findHolders(typed string) (choice holderChoice) {
 	var all []visible.Who
 	for _, id := range ids {
 		c, found := o.tx.Contact(id)
-		if found && c.Sponsor == o.registrar.ID && len(contacts) < maxHolderChoices && !slices.ContainsFunc(contacts, o.isTwinOf(c)) {
+		if found && c.Sponsor == o.registrar.ID && len(contacts) < maxHolderChoices && !slices.ContainsFunc(contacts, o.visibleIn(o.tx).IsTwinOf(c)) {
 			contacts, all = append(contacts, c), append(all, v.WhoHas(c))
 		}
 	}
@@ -93,15 +92,6 @@ func (o *ordering) findHolders(typed string) (choice holderChoice) {
 	}
 	choice.hasMore, choice.err = hasMore, err
 	return choice
-}
-
-// isTwinOf returns what reports whether a contact is c, or the same customer's with the same details.
-func (o *ordering) isTwinOf(c *registry.Contact) func(*registry.Contact) bool {
-	number := o.tx.CustomerOf(c.ID)
-	return func(other *registry.Contact) bool {
-		isEqual := other.Email == c.Email && reflect.DeepEqual(other.Postal, c.Postal)
-		return other.ROID == c.ROID || (number != 0 && isEqual && o.tx.CustomerOf(other.ID) == number)
-	}
 }
 
 // holderText returns "Jane Doe, Ghent (jane-1, customer 7, with 4.90 EUR of credit)", or as much of

@@ -11,7 +11,6 @@ import (
 	"cadastre/query/search"
 	"cadastre/query/visible"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 const requestFilePath = paymentRequestsPath + "/file"
@@ -48,13 +47,16 @@ func listPaymentRequests(req *request) (*list, error) {
 		Empty: "There is no such payment request. A customer's page also has those that are settled.",
 		Below: "below requests", Data: notes,
 		Each: func(after string, yield func(row) bool) error {
-			return req.view(func(tx *store.ReadTx) error { return req.eachRequest(tx, notes, after, yield) })
+			customers, err := req.findCustomers(req.value("q"))
+			if err != nil {
+				return err
+			}
+			return req.readVisible(func(v *visible.View) error { return req.eachRequest(v, customers, notes, after, yield) })
 		},
 	}, nil
 }
 
-func (req *request) eachRequest(tx *store.ReadTx, notes *requestNotes, after string, yield func(row) bool) error {
-	v := req.visibleIn(tx)
+func (req *request) eachRequest(v *visible.View, customers map[uint64]bool, notes *requestNotes, after string, yield func(row) bool) error {
 	show := func(cursor string, r *invoice.PaymentRequest) bool {
 		isShown := yield(req.requestRow(v, cursor, r))
 		if isShown {
@@ -68,7 +70,7 @@ func (req *request) eachRequest(tx *store.ReadTx, notes *requestNotes, after str
 		}
 		return nil
 	}
-	requests, err := v.PaymentRequests(visible.RequestFilter{Show: req.value("show"), After: after, Keeps: req.requestFilter(tx)})
+	requests, err := v.PaymentRequests(visible.RequestFilter{Show: req.value("show"), After: after, Keeps: req.requestFilter(v, customers)})
 	if err != nil {
 		return err
 	}
@@ -81,12 +83,13 @@ func (req *request) eachRequest(tx *store.ReadTx, notes *requestNotes, after str
 }
 
 // requestFilter returns what reports whether a request fits ?q=, or nil if that is empty.
-func (req *request) requestFilter(tx *store.ReadTx) func(*registry.PaymentRequest) bool {
+// customers are those that it means.
+func (req *request) requestFilter(v *visible.View, customers map[uint64]bool) func(*registry.PaymentRequest) bool {
 	text := search.Pasted(req.value("q"))
 	if text == "" {
 		return nil
 	}
-	v, customers, matches := req.visibleIn(tx), req.customersFitting(tx, text), search.Matcher(text)
+	matches := search.Matcher(text)
 	hasName := itemFilter(text)
 	return func(p *registry.PaymentRequest) bool {
 		isApplicant := p.Contact == ""

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"slices"
@@ -325,4 +326,31 @@ func (r *record) previewRow(tz timeZone, tx *store.ReadTx) row {
 		state = domainState(tz, tx, r.Domain, tx.Now())
 	}
 	return row{Cells: []cell{objectCell(r.Kind, r.Key), {Text: sponsorName(tx, r.Sponsor)}, state}}
+}
+
+// sponsorOptions returns the registrars in the order of their names, after an option for none.
+func (req *request) sponsorOptions(tx *store.ReadTx, none string) []option {
+	var options []option
+	bearers := map[string]int{}
+	for _, r := range tx.Registrars() {
+		options = append(options, option{string(r.ID), cmp.Or(r.Name, string(r.ID))})
+		bearers[r.Name]++
+	}
+	for i, o := range options {
+		if bearers[o.Label] > 1 {
+			options[i].Label += " (" + o.Value + ")"
+		}
+	}
+	listing.SortAsWritten(req.alphabetIn(tx), options, func(o option) string { return o.Label })
+	return slices.Insert(options, 0, option{Label: none})
+}
+
+// withRegistrarChoice turns the field with a name, if there is one, into a choice among the registrars.
+func (req *request) withRegistrarChoice(fields []field, name, none string) ([]field, error) {
+	return fields, req.view(func(tx *store.ReadTx) error {
+		if at := slices.IndexFunc(fields, func(f field) bool { return f.Name == name }); at >= 0 {
+			fields[at].Kind, fields[at].Options = fieldSelect, req.sponsorOptions(tx, none)
+		}
+		return nil
+	})
 }

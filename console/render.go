@@ -115,7 +115,7 @@ func (req *request) personalise(page *layout) error {
 	}
 	return req.view(func(tx *store.ReadTx) error {
 		page.Menu, page.Logo = req.menu(tx), logoAddress(tx)
-		page.Proposals = req.proposalNotices(tx)
+		page.Proposals = req.proposalNotices(req.visibleIn(tx))
 		page.Registry, page.Help = cmp.Or(req.registryName(tx), page.Registry), helpAddress(page.Menu)
 		if registrar, found := tx.Registrar(req.Registrar); found {
 			page.Who += ", " + registrar.Name

@@ -298,3 +298,23 @@ func (f *finder) nearest() string {
 	}
 	return ""
 }
+
+// findCustomers returns the customers that a filter means: by their number, a contact's id, a
+// domain name of theirs or, if the viewer may see that, by their name or address.
+func (req *request) findCustomers(typed string) (found map[uint64]bool, err error) {
+	const maxFoundContacts = 2000
+	text := search.Pasted(typed)
+	if text == "" {
+		return nil, nil
+	}
+	err = req.view(func(tx *store.ReadTx) error {
+		v := req.visibleIn(tx)
+		var contacts []registry.ContactID
+		if v.SeesCustomers() && req.house != "" {
+			contacts, _ = search.Contacts(req.ctx, tx, req.house, text, "", maxFoundContacts)
+		}
+		found = v.CustomersOf(numberOf("customer", text), storedName(text), append(contacts, registry.ContactID(text)))
+		return nil
+	})
+	return found, err
+}

@@ -1,18 +1,15 @@
 package console
 
 import (
-	"fmt"
-	"math"
 	"strconv"
-	"strings"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/registry/policy"
-	"cadastre/store"
 )
 
 // proposedPolicy returns the TLD that the command makes of old, which is nil for a new TLD.
@@ -22,27 +19,19 @@ func proposedPolicy(old *registry.TLD, c *fsmpb.TLDPut) *registry.TLD {
 	return next
 }
 
-// policyBefore returns the version of the TLD for which a policy was proposed, nil if the TLD was new.
-func policyBefore(tx *store.ReadTx, p *registry.Proposal) (before *registry.TLD) {
-	roid, _, _ := strings.Cut(p.Seen, " ")
-	tx.VersionsBack(registry.ROID(roid), math.MaxUint64, 0, func(v *store.Version) bool {
-		if v.Kind == registry.KindTLD && !v.Deleted && strings.HasPrefix(p.Seen, fmt.Sprintf("%s %d.%d", roid, v.Index, v.InEntry)) {
-			before = v.TLD()
-		}
-		return before == nil
-	})
-	return before
-}
-
 // proposePolicyAgain returns the form that makes the changes of an earlier proposal to the present policy.
 func proposePolicyAgain(req *request) (*change, error) {
 	number, _ := strconv.ParseUint(req.value("proposal"), 10, 64) // no proposal has the number 0
 	var before, proposed *registry.TLD
-	tld, err := req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
-		if p, found := req.visibleIn(tx).Proposal(number); found {
+	tld, err := req.viewTLD(nil)
+	if err != nil {
+		return nil, err
+	}
+	err = req.readVisible(func(v *visible.View) error {
+		if p, found := v.Proposal(number); found {
 			_, body := p.Outline()
 			if put, _ := body.(*fsmpb.TLDPut); put.GetName() == string(tld.Name) {
-				before = policyBefore(tx, p.Proposal)
+				before = v.PolicyBefore(p.Proposal)
 				proposed = proposedPolicy(before, put)
 			}
 		}

@@ -236,7 +236,7 @@ func (req *request) parseTLD() (*registry.TLD, error) {
 	var servers []registry.ApexServer
 	listed, _ := typed.Servers(req.value("servers")) // readFields has refused what is none
 	for _, s := range listed {
-		servers = append(servers, registry.ApexServer{Name: s.Name, Addresses: s.Addresses})
+		servers = append(servers, registry.ApexServer(s))
 	}
 	if len(servers) == 0 {
 		return nil, invalid("servers", "A TLD has at least one name server")

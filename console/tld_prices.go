@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/registry/money"
-	"cadastre/store"
 )
 
 // pricesPage is the tab of a TLD with its prices in force, those that are announced, and its promotions.
@@ -17,11 +17,7 @@ const pricesPage = "prices"
 func endOfTime() time.Time { return time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC) }
 
 func showTLDPrices(req *request) error {
-	hasHouse := false
-	tld, err := req.viewTLD(func(tx *store.ReadTx, _ *registry.TLD) error {
-		hasHouse = slices.ContainsFunc(tx.Registrars(), func(r *registry.Registrar) bool { return r.House })
-		return nil
-	})
+	tld, err := req.viewTLD(nil)
 	if err != nil {
 		return err
 	}
@@ -31,7 +27,7 @@ func showTLDPrices(req *request) error {
 		Links: slices.Concat(announcedPrices().addLink(req, tld), announcedClassPrices().addLink(req, tld), change),
 		Text:  phrase{{Text: "They are in " + tld.Policy.Currency + ", without tax."}},
 	}}
-	if hasHouse || len(tld.Policy.DirectPriceChanges) > 0 || retailPrices(&tld.Policy) != (registry.DirectPriceChange{}) {
+	if req.house != "" || len(tld.Policy.DirectPriceChanges) > 0 || retailPrices(&tld.Policy) != (registry.DirectPriceChange{}) {
 		sections = append(sections, recordSection{
 			Title: "Prices for direct customers", Tables: withActions(req.retailTable(tld)), Links: append(announcedRetailPrices().addLink(req, tld), change...),
 			Text: phrase{{Text: "They include tax. Where none is set, customers pay the registrars' price with tax added."}},
@@ -55,12 +51,12 @@ func (req *request) priceTable(tld *registry.TLD) table {
 		if isReplaced {
 			continue
 		}
-		names, transfer, forms := "Usual", c.TransferPriceMinor, announcedPrices()
+		names, transferMinor, forms := "Usual", c.TransferPriceMinor, announcedPrices()
 		if c.Class != "" {
-			names, transfer, forms = "Premium class "+c.Class, c.RenewPriceMinor, announcedClassPrices()
+			names, transferMinor, forms = "Premium class "+c.Class, c.RenewPriceMinor, announcedClassPrices()
 		}
 		cells := []cell{req.fromCell(c.From), {Text: names}}
-		for _, minor := range []int64{c.CreatePriceMinor, c.RenewPriceMinor, transfer, c.RestorePriceMinor} {
+		for _, minor := range []int64{c.CreatePriceMinor, c.RenewPriceMinor, transferMinor, c.RestorePriceMinor} {
 			cells = append(cells, priceCell(money.Of(minor), present.Currency))
 		}
 		t.Rows = append(t.Rows, row{Cells: append(cells, forms.actions(req, tld, &c)...)})
@@ -176,13 +172,8 @@ func warnOfUnknownClass(req *request, p *plan, tld *registry.TLD, c *registry.Pr
 	if c == nil {
 		return nil
 	}
-	isKnown := slices.ContainsFunc(tld.Policy.PremiumNames, func(name registry.PremiumName) bool { return name.Class == c.Class })
-	return req.view(func(tx *store.ReadTx) error {
-		tx.EachPremiumName(tld.Name, "", func(name registry.PremiumName) bool {
-			isKnown = isKnown || name.Class == c.Class
-			return !isKnown
-		})
-		if !isKnown {
+	return req.readVisible(func(v *visible.View) error {
+		if !v.UsesPremiumClass(tld, c.Class) {
 			p.Warnings = append(p.Warnings, "No name on the list of premium names has the class “"+c.Class+"”.")
 		}
 		return nil

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/registry/policy"
-	"cadastre/store"
 )
 
 func (req *request) promotionSection(tld *registry.TLD) recordSection {
@@ -58,10 +58,10 @@ func promotionFields(req *request, tld *registry.TLD, p *registry.Promotion) ([]
 		premium.Values = []string{"true"}
 	}
 	registrars := field{Name: "registrar", Label: "Only for these registrars", Hint: "Tick none for all.", Kind: fieldTicks, Values: asTexts(p.Registrars)}
-	err := req.view(func(tx *store.ReadTx) error {
-		for _, r := range tx.Registrars() {
-			if slices.Contains(r.TLDs, tld.Name) || slices.Contains(p.Registrars, r.ID) {
-				registrars.Options = append(registrars.Options, option{string(r.ID), cmp.Or(r.Name, string(r.ID))})
+	err := req.readVisible(func(v *visible.View) error {
+		for _, r := range v.Parties() {
+			if v.IsAccredited(r.ID, tld.Name) || slices.Contains(p.Registrars, r.ID) {
+				registrars.Options = append(registrars.Options, option{string(r.ID), r.Name})
 			}
 		}
 		return nil

@@ -187,8 +187,8 @@ func priceField(name, label, hint string, tld *registry.TLD, minor int64) field 
 	}
 }
 
-func (req *request) readPrice(name string, tld *registry.TLD, into *int64) error {
-	if *into = req.amount(name, tld.Policy.Currency).Minor(); *into < 0 {
+func (req *request) readPrice(name string, tld *registry.TLD, minor *int64) error {
+	if *minor = req.amount(name, tld.Policy.Currency).Minor(); *minor < 0 {
 		return invalid(name, "A price cannot be negative")
 	}
 	return nil

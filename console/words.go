@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 	"unicode/utf8"
 
@@ -45,7 +44,10 @@ var jargon = strings.NewReplacer(
 )
 
 // wordsAfterCommands are the words with which a sentence goes on behind a command.
-var wordsAfterCommands = strings.Fields("again also and first for has if in is lists on or replaces says shows takes then there to which with writes")
+var wordsAfterCommands = []string{
+	"again", "also", "and", "first", "for", "has", "if", "in", "is", "lists", "on",
+	"or", "replaces", "says", "shows", "takes", "then", "there", "to", "which", "with", "writes",
+}
 
 // commandPages names the page that does what a command does. The first command that fits counts.
 var commandPages = [][2]string{
@@ -61,13 +63,13 @@ var commandPages = [][2]string{
 }
 
 // settingLabels returns the labels of a TLD's settings by their keys.
-var settingLabels = sync.OnceValue(func() map[string]string {
+func settingLabels() map[string]string {
 	labels := map[string]string{}
 	for _, e := range document.Entries(document.Default("example", []registry.ApexServer{{}})) {
 		labels[e.Key] = e.Label
 	}
 	return labels
-})
+}
 
 // plainMessage is the data for the template "message". Lines are the commands, flags and keys that
 // the message had, which are folded away below Text.
@@ -119,7 +121,8 @@ func commandAt(text string) (line string) {
 			return line
 		}
 		word := strings.TrimRight(found[0], ".,:")
-		if line += word; word != found[0] {
+		line += word
+		if word != found[0] {
 			return line
 		}
 	}
@@ -161,11 +164,12 @@ func (m *plainMessage) lastLine(kind string) string {
 // addText adds a text that has no command. Its flags and the keys of settings go to the lines.
 func (m *plainMessage) addText(text string) {
 	text = settingKey.ReplaceAllStringFunc(text, func(key string) string {
-		if settingLabels()[key] == "" {
+		label := settingLabels()[key]
+		if label == "" {
 			return key
 		}
 		m.Lines = append(m.Lines, key)
-		return "“" + settingLabels()[key] + "”"
+		return "“" + label + "”"
 	})
 	m.Text += flagText.ReplaceAllStringFunc(jargon.Replace(text), func(flag string) string {
 		m.Lines = append(m.Lines, flag)

@@ -87,10 +87,10 @@ func Time(text string) (Moment, error) {
 	}
 	m := Moment{At: day, HasZone: parts[5] != ""}
 	for i, unit := range []time.Duration{time.Hour, time.Minute, time.Second} {
-		n, isMissing := strconv.Atoi(parts[2+i])
-		if isMissing != nil {
+		if parts[2+i] == "" {
 			break
 		}
+		n, _ := strconv.Atoi(parts[2+i]) // dayWithClock has matched one or two digits
 		if n >= 60 || (unit == time.Hour && n >= 24) {
 			return Moment{}, unreadable(text, "has no time of day. Write one such as 31 Mar 2027 14:30")
 		}

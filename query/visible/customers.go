@@ -3,6 +3,8 @@ package visible
 import (
 	"cmp"
 	"iter"
+	"reflect"
+	"slices"
 
 	"cadastre/query/history"
 	"cadastre/query/invoice"
@@ -29,7 +31,8 @@ func (v *View) Names(all []Who, purpose string) ([]string, error) {
 	names := make([]string, len(all))
 	var sights []history.Sight
 	for i, who := range all {
-		if names[i] = who.name; who.name != "" {
+		names[i] = who.name
+		if who.name != "" {
 			who.sight.Purpose = cmp.Or(who.sight.Purpose, purpose)
 			sights = append(sights, who.sight)
 		}
@@ -85,6 +88,47 @@ func (v *View) CustomerNumbers(before uint64) iter.Seq[uint64] {
 		if v.seesAllTLDs() {
 			v.tx.CustomersBefore(before, func(c store.DirectCustomer) bool { return c.JoinedInto != 0 || yield(c.Number) })
 		}
+	}
+}
+
+// CustomersOf returns the customers that have the number, hold the name, or have one of the contacts.
+func (v *View) CustomersOf(number uint64, name registry.DomainName, contacts []registry.ContactID) map[uint64]bool {
+	if !v.seesAllTLDs() {
+		return nil
+	}
+	found := map[uint64]bool{}
+	if c, err := v.Customer(number, ""); err == nil {
+		found[c.Number] = true
+	}
+	if d, exists := v.tx.Domain(name); exists {
+		found[v.tx.CustomerOf(d.Registrant)] = true
+	}
+	for _, id := range contacts {
+		found[v.tx.CustomerOf(id)] = true
+	}
+	delete(found, 0)
+	return found
+}
+
+// SampleOfCustomer returns a customer's first contact, and in order some of their domains: up to
+// limit for each of as many contacts.
+func (v *View) SampleOfCustomer(number uint64, limit int) (first registry.ContactID, names []registry.DomainName) {
+	if !v.seesAllTLDs() {
+		return "", nil
+	}
+	for _, l := range v.tx.CustomerLinks(number, limit) {
+		first, names = cmp.Or(first, l.Contact), append(names, v.tx.ContactUsers(l.Contact, limit)...)
+	}
+	slices.Sort(names)
+	return first, slices.Compact(names)
+}
+
+// IsTwinOf returns what reports whether a contact is c, or the same customer's with the same details.
+func (v *View) IsTwinOf(c *registry.Contact) func(*registry.Contact) bool {
+	number := v.tx.CustomerOf(c.ID)
+	return func(other *registry.Contact) bool {
+		isEqual := other.Email == c.Email && reflect.DeepEqual(other.Postal, c.Postal)
+		return other.ROID == c.ROID || (number != 0 && isEqual && v.tx.CustomerOf(other.ID) == number)
 	}
 }
 

@@ -84,3 +84,13 @@ func (v *View) UsesAllocationTokens() (found bool) {
 func (v *View) UsesMail() bool {
 	return v.isStaff() && slices.ContainsFunc(store.NoticeQueues(), func(q store.NoticeQueue) bool { return v.tx.CountNotices(q) > 0 })
 }
+
+// UsesPremiumClass reports whether a premium name of the TLD has the class.
+func (v *View) UsesPremiumClass(tld *registry.TLD, class string) bool {
+	found := slices.ContainsFunc(tld.Policy.PremiumNames, func(name registry.PremiumName) bool { return name.Class == class })
+	v.tx.EachPremiumName(tld.Name, "", func(name registry.PremiumName) bool {
+		found = found || name.Class == class
+		return !found
+	})
+	return found
+}

@@ -212,3 +212,14 @@ func (v *View) CountStranded(limit int) int {
 	}
 	return len(v.tx.PaymentRequestsIf(store.RequestsWithMoney, limit, func(p *registry.PaymentRequest) bool { return invoice.IsStranded(v.tx, p) }))
 }
+
+// IsClosed reports whether the books of a month are closed.
+func (v *View) IsClosed(month registry.Month) bool { return month <= v.tx.Books().Closed }
+
+// InvoicesOf returns all invoices and credit notes of a month. Only staff of all TLDs see any.
+func (v *View) InvoicesOf(month registry.Month) ([]invoice.Invoice, error) {
+	if !v.seesAllTLDs() {
+		return nil, nil
+	}
+	return invoice.List(v.tx, &invoice.Request{Month: month})
+}

@@ -108,3 +108,22 @@ func (v *View) ReturnedPart(number uint64, payer string) (part money.Amount, isL
 	part, _ = billing.AssignedPart(v.tx, debit, registry.RegistrarID(payer)) // a refusal takes nothing
 	return part, part != debit.Rest()
 }
+
+// BankLayout says how a bank's table is read.
+type BankLayout store.BankLayout
+
+// LastBankLayout returns the choices of the last import of a table.
+func (v *View) LastBankLayout() BankLayout {
+	if !v.seesAllTLDs() {
+		return BankLayout{}
+	}
+	return BankLayout(v.tx.BankLayout())
+}
+
+// BankCurrencies returns the currency of each of the registry's bank accounts.
+func (v *View) BankCurrencies() (currencies []string) {
+	for _, a := range v.tx.SettingsInForce().BankAccounts {
+		currencies = append(currencies, a.Currency)
+	}
+	return currencies
+}

@@ -2,8 +2,10 @@ package visible
 
 import (
 	"cmp"
+	"fmt"
 	"iter"
 	"math"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -152,4 +154,19 @@ func replaceTexts(m protoreflect.Message, show func(words string) string) {
 		}
 		return true
 	})
+}
+
+// IsOutdated reports whether the object of a proposal has changed since it was made.
+func (v *View) IsOutdated(p *Proposal) bool { return fsm.Rules().IsOutdated(v.tx, p.Proposal) }
+
+// PolicyBefore returns the version of the TLD for which a policy was proposed, nil if the TLD was new.
+func (v *View) PolicyBefore(p *registry.Proposal) (before *registry.TLD) {
+	roid, _, _ := strings.Cut(p.Seen, " ")
+	v.tx.VersionsBack(registry.ROID(roid), math.MaxUint64, 0, func(version *store.Version) bool {
+		if version.Kind == registry.KindTLD && !version.Deleted && strings.HasPrefix(p.Seen, fmt.Sprintf("%s %d.%d", roid, version.Index, version.InEntry)) {
+			before = version.TLD()
+		}
+		return before == nil
+	})
+	return before
 }

@@ -116,25 +116,26 @@ func CreateRegistrar(ctx context.Context, client *cli.Client, spec *RegistrarSpe
 			return nil, err
 		}
 	}
-	credit, err := cli.ParseAmount(spec.Credit, spec.Currency)
+	creditMinor, err := cli.ParseAmount(spec.Credit, spec.Currency)
 	if err != nil {
 		return nil, fmt.Errorf("--credit-limit: %w", err)
 	}
 	if err := checkWebAddress(spec.url); err != nil {
 		return nil, err
 	}
-	deposit, err := cli.ParseAmount(spec.Amount, spec.Currency)
+	depositMinor, err := cli.ParseAmount(spec.Amount, spec.Currency)
 	if err != nil {
 		return nil, fmt.Errorf("--deposit: %w", err)
 	}
-	lowBalance, err := cli.ParseAmount(cmp.Or(spec.lowBalance, "0"), spec.Currency)
+	lowBalanceMinor, err := cli.ParseAmount(cmp.Or(spec.lowBalance, "0"), spec.Currency)
 	if err != nil {
 		return nil, fmt.Errorf("--low-balance: %w", err)
 	}
 	return client.Commit(ctx, &fsmpb.Command{Reason: spec.Reason, Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: &fsmpb.RegistrarCreate{
 		Id: spec.ID, Name: cmp.Or(spec.Name, spec.ID), Email: spec.Email, Url: spec.url, IanaId: spec.ianaID,
 		PasswordHash: hash, CertificateSha256: fingerprints, OwnCertificates: own, House: spec.isHouse, Testing: spec.isTesting, Tlds: spec.TLDs,
-		Currency: spec.Currency, CreditLimitMinor: credit, OpeningDepositMinor: deposit, LowBalanceMinor: lowBalance, Roid: cli.RandomID(),
+		Currency: spec.Currency, CreditLimitMinor: creditMinor, OpeningDepositMinor: depositMinor, LowBalanceMinor: lowBalanceMinor,
+		Roid:    cli.RandomID(),
 		Sources: spec.sources, ThinTlds: spec.thinTLDs, QueryRate: spec.queryRate, TransformRate: spec.transformRate, Public: spec.publicMessage,
 		IssuedCertificates: endsToSend(ctx, client, ends),
 	}}})
