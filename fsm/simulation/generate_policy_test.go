@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 // tokenCount is how many allocation tokens there can be.
@@ -29,6 +30,10 @@ func policyGenerators() []generator {
 		}},
 		{"premium_remove", "lists", 1, policy, func(g *dice) proto.Message { return &fsmpb.PremiumRemove{Tld: g.tld(), Labels: []string{"bank"}} }},
 		{"reserved_load", "lists", 1, policy, func(g *dice) proto.Message {
+			if g.level >= registry.LevelWholeLists && g.oneIn(3) {
+				g.planListInParts()
+				return nil
+			}
 			return &fsmpb.ReservedLoad{Tld: g.tld(), Labels: append(some(g, 2, "shop"), "gold")}
 		}},
 		{"reserved_remove", "lists", 1, policy, func(g *dice) proto.Message {
@@ -326,4 +331,21 @@ func changeRDDS(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {
 	if g.level >= registry.LevelCountryNotices && p.RDDS.Availability {
 		p.RDDS.ICANNNotices, p.RDDS.ComplaintURI = registry.OmitICANNNotices, "mailto:complaints@example.net"
 	}
+}
+
+// planListInParts plans a list of reserved labels in two parts. The second is refused unless the first waits as a proposal.
+func (g *dice) planListInParts() {
+	next := uint64(1)
+	g.w.view(func(tx *store.ReadTx) {
+		tx.EachProposal(func(p *registry.Proposal) bool {
+			next = max(next, p.Number+1)
+			return true
+		})
+	})
+	tld := g.tld()
+	first := command(operator(root), &fsmpb.ReservedLoad{Tld: tld, Labels: []string{"shop"}}, "reserved_load")
+	first.ListPart = &fsmpb.ListPart{PartsLeft: 1}
+	second := command(operator(root), &fsmpb.ReservedLoad{Tld: tld, Labels: []string{"gold"}}, "reserved_load")
+	second.ListPart = &fsmpb.ListPart{FirstProposal: next}
+	g.planned = append(g.planned, first, second)
 }

@@ -119,6 +119,9 @@ func (g *dice) domainServerTransfer() proto.Message {
 	})
 }
 
+// levelOtherContacts is the first level whose language lets staff replace a contact other than the registrant.
+const levelOtherContacts = 12
+
 func (g *dice) domainServerSet() proto.Message {
 	d := g.busyDomain()
 	return about(d, func(name string) proto.Message {
@@ -133,6 +136,9 @@ func (g *dice) domainServerSet() proto.Message {
 			c.Ds = &fsmpb.DelegationSignerSet{Records: g.dsRecords()}
 		default:
 			c.NameServers = g.serverSet(d.Name)
+		}
+		if g.level >= levelOtherContacts && g.oneIn(4) {
+			c.Contacts = []*fsmpb.RoleContacts{{Role: pick(g, "admin", "tech"), Ids: some(g, 2, g.contactOf(d.Sponsor))}}
 		}
 		return c
 	})

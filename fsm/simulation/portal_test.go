@@ -32,6 +32,9 @@ func portalGenerators() []generator {
 		}},
 		{"portal_withdraw", feature, 1, byCluster(), func(g *dice) proto.Message {
 			r := g.portalRequestIn(registry.RequestWaiting)
+			if g.planApplicantsVisit(r) {
+				return nil
+			}
 			return &fsmpb.PortalWithdraw{Id: r.ID, Session: sessionOf(&registry.Contact{Email: r.Address})}
 		}},
 		{"portal_decide", feature, 2, byStaff(registry.SupportRole), func(g *dice) proto.Message {
@@ -94,10 +97,29 @@ func (g *dice) portalLink() proto.Message {
 	return nil
 }
 
+// planApplicantsVisit plans that the applicant of a request asks for a link, logs in and withdraws, unless they are in already.
+func (g *dice) planApplicantsVisit(r *registry.PortalRequest) bool {
+	if g.level < registry.LevelApplicantLogins || r.Kind != registry.RequestApplication {
+		return false
+	}
+	address := registry.AddressKeyOf(r.Address)
+	isIn := false
+	g.w.view(func(tx *store.ReadTx) { isIn = len(tx.PortalSessionsOf(address)) > 0 })
+	if isIn || g.oneIn(3) {
+		return false
+	}
+	g.planned = append(g.planned, command(cluster(), &fsmpb.PortalLink{Address: address[:], Language: "en"}, "portal_link"))
+	g.following = []string{"portal_login", "portal_withdraw"}
+	return true
+}
+
 func (g *dice) portalLogin() proto.Message {
 	c := g.ownContact(false)
 	to := registry.ContactRecipient(c.ID)
 	for _, n := range g.notices() {
+		if n.Kind == registry.NoticeLogin && n.Recipient == registry.AddressRecipient(registry.AddressKeyOf(applicantsAddress)) {
+			c, to = &registry.Contact{Email: applicantsAddress}, n.Recipient
+		}
 		if _, id := n.Recipient.Parts(); n.Kind == registry.NoticeLogin && g.contact(registry.ContactID(cmp.Or(n.Subject, id))) != nil {
 			c, to = g.contact(registry.ContactID(cmp.Or(n.Subject, id))), n.Recipient
 		}
@@ -150,8 +172,10 @@ func (g *dice) portalRequestIn(state registry.RequestState) *registry.PortalRequ
 	return pick(g, found...)
 }
 
+const applicantsAddress = "applicant@mail.example"
+
 func (g *dice) portalRequest() proto.Message {
-	r := &fsmpb.PortalRequest{Language: "de", Kind: string(registry.RequestApplication), Name: string(pick(g, g.names...)), Address: "applicant@mail.example", Holder: g.portalHolder()}
+	r := &fsmpb.PortalRequest{Language: "de", Kind: string(registry.RequestApplication), Name: string(pick(g, g.names...)), Address: applicantsAddress, Holder: g.portalHolder()}
 	for range registry.RequestIDLength {
 		r.Id += string(registry.RequestIDLetters[g.IntN(len(registry.RequestIDLetters))])
 	}

@@ -21,7 +21,7 @@ import (
 
 const (
 	// usualCommands take some seconds.
-	usualCommands = 16_000
+	usualCommands = 24_000
 	// stepsOfWorld is how many steps each world has: a new one is quicker, and has other features.
 	stepsOfWorld = 1000
 	// checkEvery is after how many steps the zones are published and the whole state is checked.
