@@ -77,13 +77,14 @@ func Contacts(ctx context.Context, tx *store.ReadTx, sponsor registry.RegistrarI
 		return nil, ""
 	}
 	after, isByPlace := strings.CutPrefix(after, placeCursor)
+	readsPlaces := (after == "" || isByPlace) && !strings.Contains(text, "@")
 	var residents []registry.ContactID
 	read := 0
 	tx.EachContactText(sponsor, after, func(id []byte, texts *store.ContactTexts) bool {
 		switch {
 		case wanted.areIn(texts.Names) || (number != "" && isNumberOf(number, string(texts.Identity), string(texts.Phone))):
 			ids = append(ids, registry.ContactID(id))
-		case (after == "" || isByPlace) && len(ids) == 0 && len(residents) <= limit && wanted.areInWith(texts.Places):
+		case readsPlaces && len(ids) == 0 && len(residents) <= limit && wanted.areInWith(texts.Places):
 			residents = append(residents, registry.ContactID(id))
 		}
 		if read++; read == maxScannedContacts {
@@ -93,7 +94,7 @@ func Contacts(ctx context.Context, tx *store.ReadTx, sponsor registry.RegistrarI
 		return !isFull && next == "" && (read%contextInterval != 0 || ctx.Err() == nil)
 	})
 	prefix := ""
-	if len(ids) == 0 && (after == "" || isByPlace) {
+	if len(ids) == 0 && readsPlaces {
 		ids, prefix = residents, placeCursor
 	}
 	if len(ids) > limit {
