@@ -65,6 +65,6 @@ func lastManagerWarnings(v *visible.View, old, next *registry.Person) []string {
 	if !slices.Contains(old.Roles, registry.ManagerRole) || slices.Contains(next.Roles, registry.ManagerRole) || v.HasOtherManager(old) {
 		return nil
 	}
-	return []string{old.Name + " is the last manager of " + v.Party(old.Registrar).Name +
+	return []string{old.Name + " is the last manager of " + v.NameOfRegistrar(old.Registrar) +
 		". Afterwards only the registry's staff can change its people. Make somebody else a manager first."}
 }

@@ -13,18 +13,10 @@ type Party struct {
 	Name string
 }
 
-func partyOf(r *registry.Registrar) Party { return Party{r.ID, cmp.Or(r.Name, string(r.ID))} }
-
-// Party returns a registrar, which need not exist.
-func (v *View) Party(id registry.RegistrarID) Party {
-	r, _ := v.tx.Registrar(id)
-	return partyOf(cmp.Or(r, &registry.Registrar{ID: id}))
-}
-
 // Parties returns all registrars.
 func (v *View) Parties() (all []Party) {
 	for _, r := range v.tx.Registrars() {
-		all = append(all, partyOf(r))
+		all = append(all, Party{r.ID, cmp.Or(r.Name, string(r.ID))})
 	}
 	return all
 }
@@ -32,5 +24,14 @@ func (v *View) Parties() (all []Party) {
 // IsAccredited reports whether a registrar is accredited for a TLD. A registrar is told only of itself.
 func (v *View) IsAccredited(id registry.RegistrarID, tld registry.DomainName) bool {
 	r, found := v.tx.Registrar(id)
-	return found && (v.isStaff() || id == v.person.Registrar) && slices.Contains(r.TLDs, tld)
+	return found && v.seesRegistrar(id) && slices.Contains(r.TLDs, tld)
+}
+
+// NameOfRegistrar returns the name of a registrar for staff and for its own people. Others get the
+// id, as does everybody if there is no such registrar.
+func (v *View) NameOfRegistrar(id registry.RegistrarID) string {
+	if r, found := v.tx.Registrar(id); found && r.Name != "" && v.seesRegistrar(id) {
+		return r.Name
+	}
+	return string(id)
 }

@@ -8,14 +8,9 @@ import (
 	"cadastre/registry"
 )
 
-// seesPeopleOf reports whether the viewer sees the people of a registrar. An empty id stands for the staff.
-func (v *View) seesPeopleOf(id registry.RegistrarID) bool {
-	return v.isStaff() || (id != "" && id == v.person.Registrar)
-}
-
 // Person returns somebody of a registrar or of the staff, or a person without roles if the viewer sees none of this name.
 func (v *View) Person(id registry.RegistrarID, name string) *registry.Person {
-	if p, found := v.tx.Person(id, name); found && v.seesPeopleOf(id) {
+	if p, found := v.tx.Person(id, name); found && v.seesRegistrar(id) {
 		return p
 	}
 	return &registry.Person{Name: name, Registrar: id}
@@ -23,19 +18,19 @@ func (v *View) Person(id registry.RegistrarID, name string) *registry.Person {
 
 // HasPerson reports whether the viewer sees somebody of this name, in upper or lower case.
 func (v *View) HasPerson(name string) bool {
-	return slices.ContainsFunc(v.tx.People(), func(p *registry.Person) bool { return v.seesPeopleOf(p.Registrar) && strings.EqualFold(p.Name, name) })
+	return slices.ContainsFunc(v.tx.People(), func(p *registry.Person) bool { return v.seesRegistrar(p.Registrar) && strings.EqualFold(p.Name, name) })
 }
 
 // HasOtherManager reports whether somebody else manages the people of a person's registrar.
 func (v *View) HasOtherManager(p *registry.Person) bool {
-	return v.seesPeopleOf(p.Registrar) && slices.ContainsFunc(v.tx.People(), func(other *registry.Person) bool {
+	return v.seesRegistrar(p.Registrar) && slices.ContainsFunc(v.tx.People(), func(other *registry.Person) bool {
 		return other.Registrar == p.Registrar && other.Name != p.Name && slices.Contains(other.Roles, registry.ManagerRole)
 	})
 }
 
 // LoginsOf reports whether a person has a passkey, and whether they have an invitation that is open at a time.
 func (v *View) LoginsOf(p *registry.Person, at time.Time) (hasPasskey, isInvited bool) {
-	if !v.seesPeopleOf(p.Registrar) {
+	if !v.seesRegistrar(p.Registrar) {
 		return false, false
 	}
 	logins := v.tx.LoginsOf(p.Registrar, p.Name)

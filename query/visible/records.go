@@ -21,15 +21,6 @@ func (v *View) DomainForStaff(name registry.DomainName) (*registry.Domain, bool)
 	return d, true
 }
 
-// NameOfRegistrar returns the name of a registrar for staff. Others get the id, as does everybody if
-// there is no such registrar.
-func (v *View) NameOfRegistrar(id registry.RegistrarID) string {
-	if r, found := v.tx.Registrar(id); found && r.Name != "" && v.isStaff() {
-		return r.Name
-	}
-	return string(id)
-}
-
 // ReasonedChange is a change that came with a reason. It does not have the reason's words.
 type ReasonedChange struct {
 	SvTRID, Verb, By string

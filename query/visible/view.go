@@ -55,6 +55,12 @@ func (v *View) isStaff() bool { return v.person.Registrar == "" && !v.person.IsO
 // seesAllTLDs reports whether the viewer is of the staff, with roles that are not limited to some TLDs.
 func (v *View) seesAllTLDs() bool { return v.isStaff() && len(v.person.TLDs) == 0 }
 
+// seesRegistrar reports whether the viewer is of the staff or of the registrar. An empty id stands
+// for the registry itself.
+func (v *View) seesRegistrar(id registry.RegistrarID) bool {
+	return v.isStaff() || (id != "" && id == v.person.Registrar)
+}
+
 // seesAccount reports whether the viewer sees what a registrar has across all TLDs. An empty id
 // stands for the registry itself.
 func (v *View) seesAccount(id registry.RegistrarID) bool {
