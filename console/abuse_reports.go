@@ -190,7 +190,8 @@ func addAbuseReport(req *request) (*change, error) {
 	return &change{
 		Head: head{Title: "Record an abuse report", Crumbs: abuseCrumbs()}, Back: abusePath,
 		Fields: []field{
-			{Name: "name", Label: "Domain name", Kind: fieldDomain, Required: true, Mono: true}, {Name: "category", Label: "Kind", Kind: fieldSelect, Options: categories},
+			{Name: "name", Label: "Domain name", Kind: fieldDomain, Required: true, Mono: true},
+			{Name: "category", Label: "Kind", Kind: fieldSelect, Options: categories},
 			{Name: "details", Label: "What was seen, where and when", Kind: fieldLines, Required: true},
 			{Name: "reporter", Label: "Who reports", Hint: "With a way to reach them."},
 		},

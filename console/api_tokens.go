@@ -98,7 +98,10 @@ func createAPIToken(req *request) (*change, error) {
 		Fields: []field{
 			{Name: "person", Label: "Acts as", Kind: fieldSelect, Options: owners},
 			{Name: "label", Label: "Purpose", Hint: "Such as: accounting."},
-			{Name: "days", Label: "Lasts for", Kind: fieldNumber, Unit: "day", Most: registry.MaxAPITokenDays, Hint: "A number of days.", Value: strconv.Itoa(registry.DefaultAPITokenDays), Required: true},
+			{
+				Name: "days", Label: "Lasts for", Kind: fieldNumber, Unit: "day", Most: registry.MaxAPITokenDays, Hint: "A number of days.",
+				Value: strconv.Itoa(registry.DefaultAPITokenDays), Required: true,
+			},
 			{Name: "may", Label: "May", Kind: fieldSelect, Options: []option{{"read", "Only read"}, {"write", "Read and change"}}},
 			{Name: "from", Label: "Only from", Hint: "Addresses or networks such as 192.0.2.0/24, with spaces between them. Leave it empty for anywhere.", Mono: true},
 		},

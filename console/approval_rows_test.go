@@ -120,7 +120,8 @@ func TestStoryOutdatedPolicyIsProposedAgain(t *testing.T) {
 func TestStoryApprovalRulesAreSetInTheConsole(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1)
-	s.as(t, "auditor").get("/approvals").follow("Rules").has("One person can make any change", "Taking a name out of the DNS One person").lacks("/approvals/rules/change")
+	s.as(t, "auditor").get("/approvals").follow("Rules").has("One person can make any change", "Taking a name out of the DNS One person").
+		lacks("/approvals/rules/change")
 	s.as(t, "support").get("/approvals/rules/change").is(403)
 	form := s.as(t, "keeper").get("/approvals/rules").follow("Change the rules")
 	form.submit(showChanges).has("These are the rules that are in force")

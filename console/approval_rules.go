@@ -149,8 +149,14 @@ func changeApprovalRules(req *request) (*change, error) {
 				Name: "list_rows", Label: "A list is long from", Kind: fieldNumber, Value: fmt.Sprint(max(1, old.ListRows)),
 				Hint: fmt.Sprintf("A number of names. A list of %d names, or one with a pattern, is always long.", alwaysLongRows),
 			},
-			{Name: "money", Label: "An amount is large from", Kind: fieldAmount, Hint: "In any currency. With 0, every amount is.", Value: registry.Hundredths.Format(old.MoneyMinor)},
-			{Name: "lapse_days", Label: "A proposal waits for", Kind: fieldNumber, Unit: "day", Hint: "A number of days.", Value: fmt.Sprint(cmp.Or(old.LapseDays, usualLapseDays))},
+			{
+				Name: "money", Label: "An amount is large from", Kind: fieldAmount, Hint: "In any currency. With 0, every amount is.",
+				Value: registry.Hundredths.Format(old.MoneyMinor),
+			},
+			{
+				Name: "lapse_days", Label: "A proposal waits for", Kind: fieldNumber, Unit: "day", Hint: "A number of days.",
+				Value: fmt.Sprint(cmp.Or(old.LapseDays, usualLapseDays)),
+			},
 		},
 	}, err
 }

@@ -47,7 +47,8 @@ func TestStoryBankStatement(t *testing.T) {
 	later := finance.get("/billing/import").submit(showChanges,
 		"file", "date;amount;text\n9. 3. 2027;1.000;none\n", "currency", "EUR", "decimal-mark", "comma", "opening", "200", "closing", "1200.00")
 	later.has("the balance was 102.00 on 2027-03-04, and the next statement begins with 200.00").submit("Import 1 payment")
-	finance.get("/billing/assign?key=5").submit(showChanges, "to", "registrar-b").has("It may be booked already, as the 1,000.00 EUR booked on 10 Mar 2027 (entry ").lacks("Assign 1 payment")
+	finance.get("/billing/assign?key=5").submit(showChanges, "to", "registrar-b").
+		has("It may be booked already, as the 1,000.00 EUR booked on 10 Mar 2027 (entry ").lacks("Assign 1 payment")
 	finance.get("/billing/assign?key=5").submit(showChanges, "to", "registrar-b", "differs", "yes").has("--differs-from=").
 		submit("Assign 1 payment", "reason", "a second one")
 	byHand := func(more ...string) *page {

@@ -56,7 +56,10 @@ func changeBillingDetails(req *request, r *registry.Registrar) (*change, error) 
 		subtitle += " An invoice would lack " + details.Missing + "."
 	}
 	fields := append(textFields(details.Own.Texts(), details.Own.Party.Street),
-		field{Name: "terms-days", Label: "Days to pay", Kind: fieldNumber, Unit: "day", Hint: "0 selects those of the settings.", Value: fmt.Sprint(details.Own.TermsDays)},
+		field{
+			Name: "terms-days", Label: "Days to pay", Kind: fieldNumber, Unit: "day", Hint: "0 selects those of the settings.",
+			Value: fmt.Sprint(details.Own.TermsDays),
+		},
 		taxChangesField(details.Own.TaxChanges))
 	return &change{
 		Head: accountHead(r, "Billing details", subtitle), Back: accountPath(r, "invoices"), Subject: r.ROID, Fields: slices.Clone(fields),
@@ -138,7 +141,10 @@ func settingsFields(s *invoice.BillingSettings) []field {
 		},
 		field{Name: "prefix", Label: "Prefix of the numbers", Hint: "Such as INV- or {year}-.", Mono: true, Value: s.NumberPrefix},
 		field{Name: "first", Label: "First number", Kind: fieldNumber, Most: math.MaxUint64, Value: fmt.Sprint(max(1, s.FirstNumber))},
-		field{Name: "day", Label: "Close automatically on day", Kind: fieldNumber, Hint: "Of the following month. With 0, months are closed by hand.", Value: fmt.Sprint(s.CloseOnDay)},
+		field{
+			Name: "day", Label: "Close automatically on day", Kind: fieldNumber, Hint: "Of the following month. With 0, months are closed by hand.",
+			Value: fmt.Sprint(s.CloseOnDay),
+		},
 		field{Name: "zone", Label: "Time zone", Hint: "Where days and months end, such as Europe/Amsterdam. Empty is UTC.", Value: s.TimeZone},
 		field{Name: "invoices", Label: "Invoices are issued", Kind: fieldSelect,
 			Options: []option{{"here", "Here"}, {"elsewhere", "Elsewhere, by an accounting system"}},

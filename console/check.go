@@ -48,7 +48,9 @@ func runCheck(req *request) error {
 		}
 		for _, p := range chunk.GetProblems() {
 			if found++; found <= maxShownProblems {
-				problems.Rows = append(problems.Rows, row{Cells: []cell{{Text: p.GetObject()}, {Text: p.GetMessage(), IsMessage: true}, {Text: p.GetFix(), IsMessage: true}}})
+				problems.Rows = append(problems.Rows, row{Cells: []cell{
+					{Text: p.GetObject()}, {Text: p.GetMessage(), IsMessage: true}, {Text: p.GetFix(), IsMessage: true},
+				}})
 			}
 		}
 		done = chunk.GetDone()

@@ -62,7 +62,8 @@ func TestStoryNameServersInTheConsole(t *testing.T) {
 	s.epp(t, "registrar-a", "create", "domain", "good.example")
 	s.epp(t, "registrar-a", "create", "host", "ns.good.example", "--ip", "198.18.1.1")
 	s.epp(t, "registrar-a", "update", "domain", "good.example", "--add-ns", "ns.good.example")
-	passed := s.as(t, "support").get("/domains/good.example").follow("Test the name servers").submit("Test now").has("good.example passes the test", "198.18.1.1 42")
+	passed := s.as(t, "support").get("/domains/good.example").follow("Test the name servers").submit("Test now").
+		has("good.example passes the test", "198.18.1.1 42")
 	checkAsClerk(t, []view{{"support", "/delegations/test", passed}, {"tech-a", "/delegations/test", form.submit("Test now")}})
 	form.submit("Test now", "name", "lame-b.example").is(http.StatusUnprocessableEntity).has("There are no name servers to test")
 	checkText(t, form.submit("Test now", "ds", hostile).is(http.StatusUnprocessableEntity).has("A DS record is a key tag"))

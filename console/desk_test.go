@@ -95,7 +95,8 @@ func TestStoryADayAtTheDesk(t *testing.T) {
 	s.run(t, "registrar", "set", "registrar-b", "--low-balance", "2000000")
 
 	t.Run("overview", func(t *testing.T) {
-		operator.get("/").has("Names 67 +1 this month", "Registered this month 3 25 in April", "Freed this month 2 1 in April", "Revenue this month 10.00 EUR 240.00 EUR in April",
+		operator.get("/").has("Names 67 +1 this month", "Registered this month 3 25 in April", "Freed this month 2 1 in April",
+			"Revenue this month 10.00 EUR 240.00 EUR in April",
 			"2027-02 0 0 0 2027-03 42 0 42 2027-04 25 1 66 2027-05 3 2 67", "1 case is overdue for review", "Balance is low")
 		s.as(t, "scoped").get("/").has("Names 66", "in .example", "1 case is overdue").lacks("Revenue", "Registrars to watch")
 		manager.get("/overview").is(403)

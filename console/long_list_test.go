@@ -20,7 +20,8 @@ func TestStoryLongListWaitsWholeAtBothDoors(t *testing.T) {
 	must(t, os.WriteFile(rules, []byte("second_person = ['lists']\nlist_rows = 400\n"), 0o600))
 	must(t, os.WriteFile(labels, []byte(numberedLabels("z", 501)), 0o600))
 	s.run(t, "approval", "rules", "-f", rules)
-	s.as(t, "policy").get("/tlds/example/reserved/load").submit(showChanges, "lines", numberedLabels("z", 501)).submit("Put 501", "reason", "more").has("proposal 1 waits").lacks("other steps")
+	s.as(t, "policy").get("/tlds/example/reserved/load").submit(showChanges, "lines", numberedLabels("z", 501)).submit("Put 501", "reason", "more").
+		has("proposal 1 waits").lacks("other steps")
 	files := s.filesOf("policy")
 	_, err := s.Run(t.Context(), "reserved", "load", "--tld", "example", "-f", labels, "--addr", s.info.Nodes[0].Admin, "--ca", s.info.CA, "--cert", files.Certificate, "--key", files.Key)
 	holdsAll(t, fmt.Sprint(err), `cadastre approval approve 3 (proposal "3")`)
@@ -75,7 +76,8 @@ func TestStoryListOfAnEarlierLevelIsApprovedPartByPart(t *testing.T) {
 	must(t, err)
 	_, err = s.Run(t.Context(), "reserved", "load", "--tld", "example", "-f", fileWith(t, "labels", numberedLabels("z", 501)), "--dev", s.Dir())
 	holdsAll(t, fmt.Sprint(err), "cadastre approval approve 1 2")
-	s.as(t, "operator").get("/tlds/example/reserved/load").submit(showChanges, "lines", numberedLabels("y", 501)).submit("Put 501", "reason", "more").has("2 proposals wait")
+	s.as(t, "operator").get("/tlds/example/reserved/load").submit(showChanges, "lines", numberedLabels("y", 501)).submit("Put 501", "reason", "more").
+		has("2 proposals wait")
 	s.run(t, "cluster", "raise-level")
 	for _, number := range []string{"1", "2"} {
 		s.as(t, "policy").get("/approvals/"+number).has("Open to all Reserved").follow("Approve").submit("Approve", "reason", "seen").has("Approved by policy")

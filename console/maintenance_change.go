@@ -49,7 +49,10 @@ func (req *request) maintenanceForm(title string, old *registry.Maintenance) (*c
 	c := &change{Back: "/maintenance", Subject: old.ROID, Plan: func() (*plan, error) { return req.planMaintenance(old) },
 		Head: head{Title: title, Crumbs: maintenanceCrumbs(), Subtitle: "Registrars find a message in their queues now, before it begins and when it is over."},
 		Fields: []field{
-			{Name: "start", Label: "From", Kind: fieldTime, Hint: "In " + req.zone.name() + ", such as " + req.zone.format(req.now.AddDate(0, 0, 7), time.DateOnly) + " 02:00", Value: req.zone.inField(old.StartsAt), Required: true},
+			{
+				Name: "start", Label: "From", Kind: fieldTime, Value: req.zone.inField(old.StartsAt), Required: true,
+				Hint: "In " + req.zone.name() + ", such as " + req.zone.format(req.now.AddDate(0, 0, 7), time.DateOnly) + " 02:00",
+			},
 			{Name: "end", Label: "Until", Kind: fieldTime, Hint: "If left empty, it lasts one hour", Value: req.zone.inField(old.EndsAt)},
 			{Name: "name", Label: "What", Value: old.Name},
 		}}

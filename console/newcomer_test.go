@@ -10,7 +10,8 @@ func TestOrdersSayWhatToTypeInstead(t *testing.T) {
 	for typed, want := range map[string]string{
 		"+49 30 123-4567": "+49.301234567", "+1 (703) 555.0100": "+1.7035550100", "+39 06 1234": "+39.061234",
 		"+380 044 123 45 67": "the 0 after the calling code",
-		"1234567":            "no whole telephone number in DE", "030 1234567": "+49.301234567", "+49301234567": "+49.301234567", "+49 (0)30 1234567": "+49.301234567",
+		"1234567":            "no whole telephone number in DE", "030 1234567": "+49.301234567", "+49301234567": "+49.301234567",
+		"+49 (0)30 1234567": "+49.301234567",
 	} {
 		contact("jo-1", "de", typed).has(want)
 	}

@@ -195,7 +195,8 @@ func passTechnicalTest(t *testing.T, s *site, b, staff *browser, cert identity.P
 }
 
 func fillCustomer(b *browser) {
-	for pair := range slices.Chunk([]string{"Name servers", "ns1.hoster.invalid ns2.hoster.invalid", "Registrant's name", "Jürg Müller", "Street", "Marktgasse 5", "City", "Bern", "Country", "CH"}, 2) {
+	for pair := range slices.Chunk([]string{"Name servers", "ns1.hoster.invalid ns2.hoster.invalid", "Registrant's name", "Jürg Müller", "Street",
+		"Marktgasse 5", "City", "Bern", "Country", "CH"}, 2) {
 		b.fill(pair[0], pair[1])
 	}
 	b.enter("E-mail", "juerg@mail.invalid")

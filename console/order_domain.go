@@ -110,7 +110,8 @@ func (o *ordering) composeCreate(i *orderItem, holder string, parts orders.Parts
 	if registration.Phase != "" {
 		o.next = "/domains"
 	}
-	isApplication := slices.ContainsFunc(i.tld.Policy.LaunchPhases, func(p registry.LaunchPhase) bool { return p.Applications && p.String() == registration.Phase })
+	isApplication := slices.ContainsFunc(i.tld.Policy.LaunchPhases,
+		func(p registry.LaunchPhase) bool { return p.Applications && p.String() == registration.Phase })
 	if isApplication {
 		applying := *o.order
 		applying.action, applying.done = "Apply for", "Applied for"

@@ -94,7 +94,10 @@ func listHeldNames(req *request) (*list, error) {
 func resumePeriods(req *request) (*change, error) {
 	return &change{
 		Head: head{Title: "End or extend the hold of periods", Crumbs: []link{{Text: "Periods", URL: "/periods"}}}, Back: "/periods",
-		Fields: []field{{Name: "in_hours", Label: "Hours from now", Kind: fieldNumber, Unit: "hour", Most: core.MaxHoldHours, Hint: "0 ends the hold at once.", Value: "0", Required: true}},
+		Fields: []field{{
+			Name: "in_hours", Label: "Hours from now", Kind: fieldNumber, Unit: "hour", Most: core.MaxHoldHours, Hint: "0 ends the hold at once.", Value: "0",
+			Required: true,
+		}},
 		Plan: func() (*plan, error) {
 			hours := req.number("in_hours")
 			p := &plan{

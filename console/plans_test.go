@@ -15,7 +15,8 @@ func TestStoryFilteredNamesAreChangedAndThatIsUndone(t *testing.T) {
 	s.delegate(t, "many-1.example", "many-2.example")
 	c := s.as(t, "support")
 	c.get("/domains/delete?filter=typo%3Dmany&preview=1").has("no filter of the list")
-	c.get("/domains?q=many-").submit("Change", "filter", "q=many-").has("Begins with “many-”").submit("Show what", "ns", "ns.wrong.invalid").has("ns1.hoster.invalid").lacks("meadow").
+	c.get("/domains?q=many-").submit("Change", "filter", "q=many-").has("Begins with “many-”").submit("Show what", "ns", "ns.wrong.invalid").
+		has("ns1.hoster.invalid").lacks("meadow").
 		submit("Change 2 names", "reason", "mistake").has("Changed 2 of 2 names")
 	s.askSecondFor(t, "'names'")
 	c.get("/plans").follow("Plan 1").has("Name servers: ns1.hoster.invalid → ns.wrong.invalid").follow("Undo this plan").

@@ -39,7 +39,8 @@ func bulkRoutes() (all []route) {
 // that were ticked in a list.
 func (req *request) pastedNamesField() field {
 	return field{
-		Name: "names", Label: "Names", Hint: "With line ends, commas or spaces between them, or the CSV of a list.", Kind: fieldNames, Mono: true, Value: strings.Join(req.values("key"), "\n"),
+		Name: "names", Label: "Names", Hint: "With line ends, commas or spaces between them, or the CSV of a list.", Kind: fieldNames, Mono: true,
+		Value: strings.Join(req.values("key"), "\n"),
 	}
 }
 

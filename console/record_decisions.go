@@ -163,7 +163,8 @@ func decideRestore(req *request, r *record) *change {
 func renewalFields() []field {
 	payers := []option{{"", "Its registrar, at the usual price"}, {"true", "Nobody: it is free"}}
 	return []field{
-		{Name: "years", Label: "Years", Kind: fieldNumber, Unit: "year", Most: math.MaxUint8, Value: "1", Required: true}, {Name: "free", Label: "Who pays", Kind: fieldSelect, Options: payers}, caseField(),
+		{Name: "years", Label: "Years", Kind: fieldNumber, Unit: "year", Most: math.MaxUint8, Value: "1", Required: true},
+		{Name: "free", Label: "Who pays", Kind: fieldSelect, Options: payers}, caseField(),
 	}
 }
 
@@ -208,7 +209,10 @@ func replaceableFields(d *registry.Domain) []field {
 func delegationFields(d *registry.Domain) []field {
 	return []field{
 		{Name: "ns", Label: "Name servers", Kind: fieldServers, Hint: "One on each line.", Mono: true, Value: strings.Join(asTexts(d.NameServerNames()), "\n")},
-		{Name: "ds", Label: "DS records", Kind: fieldSigners, Hint: "On each line: key tag, algorithm, digest type, digest.", Mono: true, Value: strings.Join(signerLines(d.DS), "\n")},
+		{
+			Name: "ds", Label: "DS records", Kind: fieldSigners, Hint: "On each line: key tag, algorithm, digest type, digest.", Mono: true,
+			Value: strings.Join(signerLines(d.DS), "\n"),
+		},
 	}
 }
 

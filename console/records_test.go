@@ -66,7 +66,8 @@ func TestRecordsOfOthersAreNotThere(t *testing.T) {
 func TestExportsBeginWithTheColumnsOfTheCommandLine(t *testing.T) {
 	s := sample(t)
 	for kind, gained := range map[string]string{
-		"domain": "written_name,state,local_expiry,sponsor_name", "host": "sponsor_name", "contact": "domains,country,verification,sponsor_name", "org": "sponsor_name",
+		"domain": "written_name,state,local_expiry,sponsor_name", "host": "sponsor_name", "contact": "domains,country,verification,sponsor_name",
+		"org": "sponsor_name",
 	} {
 		got := strings.Split(strings.TrimSpace(s.as(t, "auditor").get("/"+kind+"s.csv").Body), "\n")
 		want := strings.Split(strings.TrimSpace(s.run(t, kind, "list", "--csv")), "\n")

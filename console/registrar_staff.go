@@ -126,7 +126,8 @@ func registrarSettings(r *registry.Registrar, u *fsmpb.RegistrarUpdate) []regist
 
 // registrarSettingKinds are the kinds of the settings that are neither a line of text nor a number.
 var registrarSettingKinds = map[string]fieldKind{
-	"street": fieldLines, "country": fieldCountry, "email": fieldEmail, "abuse-email": fieldEmail, "phone": fieldPhone, "fax": fieldPhone, "abuse-phone": fieldPhone,
+	"street": fieldLines, "country": fieldCountry, "email": fieldEmail, "abuse-email": fieldEmail, "phone": fieldPhone, "fax": fieldPhone,
+	"abuse-phone": fieldPhone,
 }
 
 // accreditable returns form options for all TLDs and for those TLDs that leave the data model to

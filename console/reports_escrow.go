@@ -99,7 +99,8 @@ func resendDeposit(req *request) (*change, error) {
 	name := req.path("tld")
 	h := head{Title: "Send a deposit of " + name, Crumbs: reportCrumbs(), Subtitle: "Deposits are sent automatically. Resend one if its recipient asks for it."}
 	date := field{
-		Name: "date", Label: "Day", Kind: fieldDay, Hint: "A deposit has the data of this day's beginning in UTC.", Value: req.now.UTC().Format(time.DateOnly), Required: true,
+		Name: "date", Label: "Day", Kind: fieldDay, Hint: "A deposit has the data of this day's beginning in UTC.",
+		Value: req.now.UTC().Format(time.DateOnly), Required: true,
 	}
 	return &change{Head: h, Back: pathTo("reports", name, "deposits"), Fields: []field{date}, Plan: func() (*plan, error) {
 		day, _ := typed.Day(req.value("date")) // readFields has refused what is no day

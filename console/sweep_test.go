@@ -151,7 +151,8 @@ func unlinked(t *testing.T, s *site) []string {
 		"/tlds/example/again", "/tlds/example/announced-prices/remove", "/tlds/example/promotions/remove", "/tlds/example/launch-phases/remove",
 		"/tlds/example/announced-class-prices/remove", "/tlds/example/announced-retail-prices/set", "/tlds/example/announced-retail-prices/remove",
 		"/restore", "/periods", "/periods/resume", "/secrets/end?id=transfer-code:meadow.example",
-		"/billing/requests/file", "/billing/surplus", "/billing/requests/pay", "/billing/requests/repay", "/billing/customer?contact=holder-a", "/billing/customer/join",
+		"/billing/requests/file", "/billing/surplus", "/billing/requests/pay", "/billing/requests/repay", "/billing/customer?contact=holder-a",
+		"/billing/customer/join",
 		"/abuse/dismiss", "/portal-requests/dismiss", "/plans/1/stop", "/approvals/1/names", "/surges/registrar-a/dismiss",
 		"/hosts/ns1.hoster.invalid/status?add=serverUpdateProhibited", "/contacts/holder-a/status?add=serverUpdateProhibited", "/orgs/reseller-a/status?add=serverUpdateProhibited",
 	}

@@ -112,7 +112,9 @@ func testRegistryPage(req *request) error {
 		page.Past, page.Names = testEvents(req.zone, t, req.Registrar), testNames(req.zone, t)
 		page.Refusals = table{Label: "Refused commands", Columns: []column{{Label: "Time"}, {Label: "Name"}, {Label: "Answer"}}}
 		for _, r := range t.Refused {
-			page.Refusals.Rows = append(page.Refusals.Rows, row{Cells: []cell{req.zone.minuteCell(r.At), {Text: r.Name, Class: "m brk"}, {Text: r.Text, IsMessage: true}}})
+			page.Refusals.Rows = append(page.Refusals.Rows, row{
+				Cells: []cell{req.zone.minuteCell(r.At), {Text: r.Name, Class: "m brk"}, {Text: r.Text, IsMessage: true}},
+			})
 		}
 	}
 	return req.render("test_registry.html", h, page)

@@ -208,9 +208,15 @@ func addTLD(req *request) (*change, error) {
 	currency, _ := core.CurrencyOfNewAccount(currencies, nil)
 	return &change{Head: h, Back: "/tlds", Fields: []field{
 		{Name: "name", Label: "Name", Hint: "Such as example or co.example", Mono: true},
-		{Name: "servers", Label: "Its name servers", Kind: fieldServers, Hint: "One a line, with its addresses if it is under the TLD: a.nic.example 192.0.2.1", Mono: true},
+		{
+			Name: "servers", Label: "Its name servers", Kind: fieldServers,
+			Hint: "One a line, with its addresses if it is under the TLD: a.nic.example 192.0.2.1", Mono: true,
+		},
 		{Name: "currency", Label: "Currency", Hint: "Three letters of ISO 4217, such as EUR", Value: currency},
-		{Name: "create_price", Label: "Price of a year", Kind: fieldAmount, Currency: strings.ToUpper(cmp.Or(req.value("currency"), currency)), Value: registry.FormatAmount(1000, currency)},
+		{
+			Name: "create_price", Label: "Price of a year", Kind: fieldAmount, Currency: strings.ToUpper(cmp.Or(req.value("currency"), currency)),
+			Value: registry.FormatAmount(1000, currency),
+		},
 		{Name: "toml", Label: "Or a policy file, in the place of all this", Kind: fieldFile},
 	}, Plan: func() (*plan, error) {
 		next, err := req.parseTLD()

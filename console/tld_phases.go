@@ -115,7 +115,10 @@ func phaseFields(req *request, _ *registry.TLD, p *registry.LaunchPhase) ([]fiel
 			rules.Values = append(rules.Values, rules.Options[i].Value)
 		}
 	}
-	hours := field{Name: "notice_hours", Label: "Hours for which an accepted claims notice counts", Kind: fieldNumber, Unit: "hour", Hint: "For a claims phase or a qualified launch. Empty is 48."}
+	hours := field{
+		Name: "notice_hours", Label: "Hours for which an accepted claims notice counts", Kind: fieldNumber, Unit: "hour",
+		Hint: "For a claims phase or a qualified launch. Empty is 48.",
+	}
 	if p.NoticeHours != 0 {
 		hours.Value = fmt.Sprint(p.NoticeHours)
 	}

@@ -39,7 +39,8 @@ func testAnnouncedPrices(t *testing.T, s *site) {
 	c.get("/tlds/example?at=2027-03-20").has("Create price 10.00")
 	form = c.get("/tlds/example").has("A year costs 20.00", "Create price 20.00 Renew price 25.00", "Retail price of a registration 36.30").follow("Change Prices")
 	form.submit(showChanges).has("This is the policy that is in force")
-	form.submit(showChanges, "renew_price", "26").has("Renew price 25.00 26.00").submit("Change 1 setting", "reason", "now").has("Create price 20.00 Renew price 26.00")
+	form.submit(showChanges, "renew_price", "26").has("Renew price 25.00 26.00").submit("Change 1 setting", "reason", "now").
+		has("Create price 20.00 Renew price 26.00")
 	c.get("/tlds/example").follow("Change Prices").submit(showChanges, "direct.create_price", "37").submit("Change 1 setting", "reason", "now")
 	prices = c.get("/tlds/example/prices").has("In force Usual 20.00 26.00", "1 Sep 2027, 00:00 Usual 30.00", "In force 37.00")
 	holdsAll(t, s.epp(t, "registrar-a", "renew", "domain", "meadow.example"), "meadow.example")
@@ -55,7 +56,8 @@ func testPromotionForms(t *testing.T, s *site) {
 	}
 	add("until", "2027-07-01").is(422).has("either a discount")
 	add("until", "2027-05-01", "price", "5").is(422).has("has to end after it begins")
-	add("until", "2027-07-01", "discount", "20 %", "years", "1, 2", "registrar", "registrar-a").submit("Add a promotion", "reason", "campaign").has("Summer To come", "20% off")
+	add("until", "2027-07-01", "discount", "20 %", "years", "1, 2", "registrar", "registrar-a").submit("Add a promotion", "reason", "campaign").
+		has("Summer To come", "20% off")
 	s.as(t, "manager-a").get("/registrars/registrar-a/promotions").has("Summer", "20% off")
 	s.as(t, "manager-b").get("/registrars/registrar-b/promotions").lacks("Summer")
 	list := c.get("/tlds/example/prices")

@@ -274,8 +274,10 @@ func showPolicyDocument(req *request) error {
 		_, err := io.WriteString(req.download(string(tld.Name)+".toml", "application/toml"), text)
 		return err
 	}
-	h := head{Title: "The policy of " + string(tld.Name), Crumbs: tldCrumbs(tld), Subtitle: "All of its settings in one document, which operators can keep in a file.",
-		Actions: []link{{Text: "Save as a file", URL: tldPath(tld, "toml") + "?file=1"}, {Text: "Edit", URL: tldPath(tld, "toml", "change"), Main: true}}}
+	h := head{
+		Title: "The policy of " + string(tld.Name), Crumbs: tldCrumbs(tld),
+		Subtitle: "All of its settings in one document, which operators can keep in a file.",
+		Actions:  []link{{Text: "Save as a file", URL: tldPath(tld, "toml") + "?file=1"}, {Text: "Edit", URL: tldPath(tld, "toml", "change"), Main: true}}}
 	return req.render("tld_toml.html", h, struct {
 		Tabs []link
 		Text string

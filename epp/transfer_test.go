@@ -127,7 +127,8 @@ func TestNothingHoldsTheTransfersPassword(t *testing.T) {
 	stored := registry.AuthInfo{Salt: salt, Hash: orders.HashCode(salt, "domain-hushhush")}
 	var proof *fsmpb.AuthProof
 	err := h.registry.store.View(func(tx *store.ReadTx) (err error) {
-		proof, err = (&call{server: &Server{}, registrar: registrarB}).proveAuthInfo(tx, &authTarget{object: "D1-TEST", sponsor: registrarA, stored: stored}, &eppxml.AuthInfo{Password: "domain-hushhush"})
+		proof, err = (&call{server: &Server{}, registrar: registrarB}).
+			proveAuthInfo(tx, &authTarget{object: "D1-TEST", sponsor: registrarA, stored: stored}, &eppxml.AuthInfo{Password: "domain-hushhush"})
 		return err
 	})
 	if err != nil {

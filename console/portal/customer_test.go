@@ -19,7 +19,9 @@ import (
 
 // shareMailbox gives ann@mail.test three names of Ann Lund, each with a contact of its own, and one of Piet Smit.
 func (w *world) shareMailbox() {
-	for _, c := range [][3]string{{"ann-1", "Ann Lund", "Old 1"}, {"ann-2", "Ann Lund", "Old 1a"}, {"ann-3", "ann lund", "Old 1"}, {"piet", "Piet Smit", "Farm 9"}} {
+	for _, c := range [][3]string{
+		{"ann-1", "Ann Lund", "Old 1"}, {"ann-2", "Ann Lund", "Old 1a"}, {"ann-3", "ann lund", "Old 1"}, {"piet", "Piet Smit", "Farm 9"},
+	} {
 		w.Must(fmt.Sprintf(`nic contact_create {"id": %q, "email": "ann@mail.test", "postal": [{"type": "int", "name": %q, "street": [%q], "city": "Bern", "country_code": "CH"}]}`, c[0], c[1], c[2]),
 			fmt.Sprintf(`nic domain_create {"name": "of-%s.example", "registrant": %q}`, strings.ReplaceAll(c[0], "-", ""), c[0]))
 	}
@@ -217,7 +219,8 @@ func TestStoryMailsThroughSMTP(t *testing.T) {
 	c.post(receive("/confirm?"))
 	reference := w.requests(registry.RequestWaiting)[0].Payment
 	receive("Ihr Antrag für brot.example ist eingegangen", reference)
-	w.Must(fmt.Sprintf(`staff billing_book {"registrar": %q, "kind": "payment", "amount_minor": %d}`, reference, w.requests(registry.RequestWaiting)[0].PriceMinor))
+	w.Must(fmt.Sprintf(`staff billing_book {"registrar": %q, "kind": "payment", "amount_minor": %d}`, reference,
+		w.requests(registry.RequestWaiting)[0].PriceMinor))
 	w.pass(time.Minute)
 	c.post("/login", "email", "juerg@mail.test")
 	c.post(receive("/enter?"))
@@ -227,7 +230,8 @@ func TestStoryMailsThroughSMTP(t *testing.T) {
 	c.post("/names/brot.example/servers", "servers", "ns1.brot.example 93.184.216.34")
 	c.post("/names/brot.example/renew", "years", "1")
 	c.post("/data/"+string(holder)+"/change", person("street", "Bergstraße 9")...)
-	w.Must(`nic domain_update {"name": "torte.example", "auth_info": `+someCode+`}`, `reg-a domain_transfer_request {"name": "torte.example", "auth_proof": `+someCode+`}`)
+	w.Must(`nic domain_update {"name": "torte.example", "auth_info": `+someCode+`}`,
+		`reg-a domain_transfer_request {"name": "torte.example", "auth_proof": `+someCode+`}`)
 	for _, texts := range [][]string{
 		{"ist angenommen"}, {"Rechnung INV-000001"}, {"bitte zahlen Sie 12,10 EUR bis zum"},
 		{"mit Ihrer eigenen Anmeldung", "Die Adressen von ns1.brot.example", "Vorher: keine", "Jetzt:  93.184.216.34"},

@@ -144,8 +144,11 @@ func (w *world) start() {
 	})
 	must(w.t, err)
 	sender := &mail.Sender{
-		Mailer: &mail.Mailer{Transport: w.transport, Texts: w.server.catalogue, From: mail.Mailbox{Name: "Example Registry", Address: "notices@nic.example"}, Portal: siteURL + "/", Interval: 5 * time.Millisecond, Log: logger},
-		Store:  w.Store, Cluster: w.Registry, Now: w.now, Certificates: func(context.Context) map[registry.RegistrarID]time.Time { return nil },
+		Mailer: &mail.Mailer{
+			Transport: w.transport, Texts: w.server.catalogue, From: mail.Mailbox{Name: "Example Registry", Address: "notices@nic.example"},
+			Portal: siteURL + "/", Interval: 5 * time.Millisecond, Log: logger,
+		},
+		Store: w.Store, Cluster: w.Registry, Now: w.now, Certificates: func(context.Context) map[registry.RegistrarID]time.Time { return nil },
 	}
 	var running sync.WaitGroup
 	running.Go(func() { sender.Run(w.t.Context()) })

@@ -27,6 +27,8 @@ func TestValuesAreReadAsPeopleTypeThem(t *testing.T) {
 	c := w.as("holder")
 	c.post("/data/holder/change", "street", "Kade 1", "city", "Arnhem", "country", "Nederland", "voice", "06 12345678")
 	c.get("/data").is(http.StatusOK, "+31 612345678", "Netherlands")
-	c.post("/names/shop.example/servers", "servers", "Nameserver 1: ns1.shop.example 185.12.4.300").is(http.StatusUnprocessableEntity, "“185.12.4.300” is not an IP address")
-	w.client().post("/report", "name", "https://shop.example/", "category", "spam", "details", "Call \u200e+31 6 12345678\u200e now").is(http.StatusOK, "shop.example")
+	c.post("/names/shop.example/servers", "servers", "Nameserver 1: ns1.shop.example 185.12.4.300").
+		is(http.StatusUnprocessableEntity, "“185.12.4.300” is not an IP address")
+	w.client().post("/report", "name", "https://shop.example/", "category", "spam", "details", "Call \u200e+31 6 12345678\u200e now").
+		is(http.StatusOK, "shop.example")
 }

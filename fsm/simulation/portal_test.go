@@ -175,7 +175,9 @@ func (g *dice) portalRequestIn(state registry.RequestState) *registry.PortalRequ
 const applicantsAddress = "applicant@mail.example"
 
 func (g *dice) portalRequest() proto.Message {
-	r := &fsmpb.PortalRequest{Language: "de", Kind: string(registry.RequestApplication), Name: string(pick(g, g.names...)), Address: applicantsAddress, Holder: g.portalHolder()}
+	r := &fsmpb.PortalRequest{
+		Language: "de", Kind: string(registry.RequestApplication), Name: string(pick(g, g.names...)), Address: applicantsAddress, Holder: g.portalHolder(),
+	}
 	for range registry.RequestIDLength {
 		r.Id += string(registry.RequestIDLetters[g.IntN(len(registry.RequestIDLetters))])
 	}

@@ -55,7 +55,8 @@ func fill(tx *store.Tx) error {
 			Provenance: made(fmt.Sprint("C", i, "-EX")), ID: registry.ContactID(fmt.Sprint("holder-", i)),
 			Email: fmt.Sprint("anna.", i, "@mail.example"), Voice: registry.Phone{Number: fmt.Sprintf("+31.261%06d", i)},
 			Postal: []registry.PostalInfo{{
-				Type: "loc", Name: fmt.Sprint("Anna van der Berg ", i), Street: []string{fmt.Sprint("Kerkstraat ", i)}, City: "Arnhem", PostalCode: "6811 AB", CountryCode: "NL",
+				Type: "loc", Name: fmt.Sprint("Anna van der Berg ", i), Street: []string{fmt.Sprint("Kerkstraat ", i)}, City: "Arnhem", PostalCode: "6811 AB",
+				CountryCode: "NL",
 			}},
 		})
 	}

@@ -278,7 +278,8 @@ func FuzzName(f *testing.F) {
 }
 
 func FuzzSigners(f *testing.F) {
-	for _, text := range []string{"Key Tag: 1 / Algorithm: 13 / Digest Type: SHA-256 / Digest: AB", "1\n13\n2\nAB", "a.example. DS 1 13 2 ( AB ; digest x\n CD )"} {
+	for _, text := range []string{"Key Tag: 1 / Algorithm: 13 / Digest Type: SHA-256 / Digest: AB", "1\n13\n2\nAB",
+		"a.example. DS 1 13 2 ( AB ; digest x\n CD )"} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {

@@ -202,7 +202,8 @@ func newEPPUpdateContactCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 	f.StringVar(&voice, "voice", "", "new telephone, such as +49.301234567")
 	f.StringVar(&email, "email", "", "new e-mail address")
 	if flags.house != nil {
-		f.BoolVar(&flags.house.isCorrection, "correction", false, "keep the contact with its customer, and also change the customer's other contacts that have the old value")
+		f.BoolVar(&flags.house.isCorrection, "correction", false,
+			"keep the contact with its customer, and also change the customer's other contacts that have the old value")
 	}
 	f.StringVar(&auth, "auth", "", "new authInfo")
 	return cmd
