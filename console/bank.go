@@ -41,9 +41,16 @@ func paymentCrumbs() []link {
 func listBankPayments(req *request) (*list, error) {
 	filter := visible.PaymentFilter{OnlyWaiting: req.value("show") != "all", Search: req.value("q")}
 	mayDecide := req.may("/billing/assign")
+	payers := "The payer and the text are deleted once you decide."
+	err := req.readVisible(func(v *visible.View) error {
+		if !v.ActsOnCustomers() {
+			payers = "The payer and the text need the role support or finance."
+		}
+		return nil
+	})
 	return &list{
 		Head: head{
-			Title: "Bank payments", Subtitle: "What an import cannot book by its reference waits here. The payer and the text are deleted once you decide.",
+			Title: "Bank payments", Subtitle: "What an import cannot book by its reference waits here. " + payers,
 			Crumbs: billingCrumbs(), Actions: []link{{Text: "Import a statement", URL: "/billing/import", Main: true}},
 		},
 		Filters: []field{{Name: "q", Label: "Find"}, {Name: "show", Label: "Show", Kind: fieldSelect, Options: []option{{"", "Waiting"}, {"all", "All"}}}},
@@ -64,7 +71,7 @@ func listBankPayments(req *request) (*list, error) {
 				return req.ctx.Err()
 			})
 		},
-	}, nil
+	}, err
 }
 
 func paymentRow(tx *store.ReadTx, p *invoice.BankPayment, mayDecide bool) row {

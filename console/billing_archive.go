@@ -3,6 +3,7 @@ package console
 import (
 	"archive/zip"
 	"cmp"
+	"errors"
 	"fmt"
 	"path"
 	"strings"
@@ -64,7 +65,12 @@ func (a *invoiceArchive) addInvoice(i *invoice.Invoice) error {
 		return nil
 	}
 	var d *invoice.InvoiceDocument
-	if err := a.readVisible(func(v *visible.View) (err error) { d, err = v.Invoice("", i.Number); return err }); err != nil {
+	err := a.readVisible(func(v *visible.View) (err error) { d, err = v.Invoice("", i.Number); return err })
+	if errors.Is(err, registry.CodeAuthorization) {
+		a.notes = append(a.notes, "There are no files for "+i.Number+": a direct customer's documents need the role support or finance.")
+		return nil
+	}
+	if err != nil {
 		return err
 	}
 	content, missing, err := a.printer.Print(d)

@@ -102,7 +102,9 @@ func (req *request) invoiceRow(v *visible.View, i *store.Invoice, open invoice.O
 	number := cell{Text: s.Number, Class: "m nw"}
 	ubl := cell{Text: "Lost in a restore", Class: "soft"}
 	correct := cell{}
-	if !s.Recovered {
+	if !s.Recovered && i.Direct != nil && !v.ActsOnCustomers() {
+		ubl.Text = "Needs the role support or finance"
+	} else if !s.Recovered {
 		number.URL, ubl = home+pathTo("invoices", s.Number+".pdf"), cell{Text: "XML", URL: home + pathTo("invoices", s.Number+".xml")}
 	}
 	if i.Net.IsPositive() {

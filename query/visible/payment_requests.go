@@ -91,12 +91,18 @@ func (v *View) PaymentRequest(reference string) (*invoice.PaymentRequest, error)
 	return new(invoice.RequestOf(v.tx, p)), nil
 }
 
-// Invoice is like invoice.Read, but also gives a direct customer's document to staff of all TLDs,
-// after recording that in the disclosure log.
+// Invoice is like invoice.Read, but also gives a direct customer's document to staff who act on
+// customers, after recording that in the disclosure log.
 func (v *View) Invoice(id registry.RegistrarID, number string) (*invoice.InvoiceDocument, error) {
 	i, err := invoice.Find(v.tx, id, number)
 	if err != nil || i.Direct == nil || !v.seesAllTLDs() {
 		return invoice.Read(v.tx, id, number)
+	}
+	if !v.ActsOnCustomers() {
+		return nil, &registry.Error{
+			Code: registry.CodeAuthorization, Field: "invoice", Value: number,
+			Reason: "the document has a direct customer's name and address, which needs the support or the finance role",
+		}
 	}
 	reader := v.Reader()
 	if i.Direct.Contact != "" {

@@ -41,8 +41,12 @@ func (v *View) Payments(f PaymentFilter) iter.Seq[invoice.BankPayment] {
 	}
 }
 
+// describePayment leaves out the payer and the text, unless the viewer acts on customers.
 func (v *View) describePayment(twins *billing.Twins, stored *store.BankPayment) invoice.BankPayment {
 	p := invoice.JudgedPaymentOf(twins, stored)
+	if !v.ActsOnCustomers() {
+		p.Payer, p.Text = "", ""
+	}
 	if stored.State == store.BankWaiting && stored.Amount.IsPositive() && v.tx.FeatureLevel() >= registry.LevelCustomers {
 		p.Name = invoice.BilledNameOf(v.tx, stored)
 		p.Suggested = invoice.SuggestedRequests(v.tx, stored)

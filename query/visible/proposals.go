@@ -12,6 +12,7 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
@@ -125,6 +126,11 @@ func (v *View) Proposed(p *Proposal) (verb string, body proto.Message) {
 	for _, part := range parts {
 		if _, more := history.Proposed(part); body != nil && more != nil {
 			proto.Merge(body, more)
+		}
+	}
+	if statement, isImport := body.(*fsmpb.BillingImport); isImport && !v.ActsOnCustomers() {
+		for _, payment := range statement.GetPayments() {
+			payment.Payer, payment.Text = "", ""
 		}
 	}
 	return verb, body

@@ -316,3 +316,31 @@ func TestPageOfProposalsCountsTheHiddenOnes(t *testing.T) {
 		}
 	})
 }
+
+func TestOnlySupportAndFinanceReadPayers(t *testing.T) {
+	w := newWorld(t)
+	proposed, err := proto.Marshal(w.Command(`staff billing_import {"payments": [{"payer": "Jo", "text": "rent"}]}`))
+	err = errors.Join(err, w.Store.Update(func(tx *store.Tx) error {
+		tx.PutBankPayment(store.BankPayment{Number: 1, State: store.BankWaiting, Day: tx.Now(), Payer: "Jo", Text: "rent"})
+		tx.AddProposal(&registry.Proposal{Group: registry.ApproveUnlock, State: registry.ProposalWaits, Author: "staff", At: tx.Now(), Command: proposed}, 10)
+		tx.Keep()
+		return nil
+	}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for role, want := range map[registry.PersonRole]string{registry.ViewerRole: "", registry.SupportRole: "Jorent", registry.FinanceRole: "Jorent"} {
+		w.as(&registry.Person{Name: "somebody", Roles: []registry.PersonRole{role}}, func(_ *store.ReadTx, v *visible.View) {
+			booked, err := v.Payment(1)
+			proposal, found := v.Proposal(1)
+			if err != nil || !found {
+				t.Fatalf("%s lacks the payment or the proposal: %v", role, err)
+			}
+			_, body := v.Proposed(proposal)
+			waiting := body.(*fsmpb.BillingImport).GetPayments()[0]
+			if booked.Payer+booked.Text != want || waiting.GetPayer()+waiting.GetText() != want {
+				t.Errorf("%s reads %+v and %v", role, booked, waiting)
+			}
+		})
+	}
+}

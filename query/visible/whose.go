@@ -25,12 +25,14 @@ const (
 	maxRequestsRead = 50
 )
 
+// ActsOnCustomers reports whether the viewer's roles allow reading what names a customer or a payer.
+func (v *View) ActsOnCustomers() bool {
+	return v.seesAllTLDs() && (v.person.Has(registry.SupportRole) || v.person.Has(registry.FinanceRole))
+}
+
 // seesNames reports whether the viewer may act on customers, and the cluster can record the
 // viewer's looks.
-func (v *View) seesNames() bool {
-	hasRole := v.person.Has(registry.SupportRole) || v.person.Has(registry.FinanceRole)
-	return v.seesAllTLDs() && hasRole && !v.viewer.HasNoLeader
-}
+func (v *View) seesNames() bool { return v.ActsOnCustomers() && !v.viewer.HasNoLeader }
 
 func (v *View) recordLook(kind registry.ObjectKind, key, purpose string) error {
 	reader := v.Reader()
