@@ -73,6 +73,8 @@ func (req *request) awaitLedger() error {
 
 // accountView is the data for account.html.
 type accountView struct {
+	// RolesNeeded explains the changes of the balance's limits that the viewer may not make.
+	RolesNeeded string
 	*registry.Registrar
 	Home string
 	// Money and Connection are nil if the viewer's roles do not cover them. Asked has the domains
@@ -113,7 +115,8 @@ func accountPage(req *request) error {
 	home := accountPath(r)
 	page := &accountView{
 		Registrar: r, Home: home,
-		MayOrder: req.ordersFor(r.ID), MayAccess: req.may(home + "/access/networks"), MayWarn: req.may(home + "/warning"), MayCredit: req.may(home + "/credit"),
+		RolesNeeded: req.rolesNeeded([]link{{Text: "Change the credit limit", URL: home + "/credit"}, {Text: "Set the warning", URL: home + "/warning"}}),
+		MayOrder:    req.ordersFor(r.ID), MayAccess: req.may(home + "/access/networks"), MayWarn: req.may(home + "/warning"), MayCredit: req.may(home + "/credit"),
 	}
 	if req.may(home + "/access") {
 		if page.Connection, err = req.connectionOf(r, false); err != nil {
@@ -130,7 +133,7 @@ func accountPage(req *request) error {
 			h.Title = counted(names, "name", "names") + ", " + counted(page.Messages, "message waits", "messages wait")
 			h.Subtitle = page.Connection.Message + "."
 		case unread != nil:
-			h.Title, h.Subtitle = formatMoney(tx.Balance(r.ID), r.Currency), req.explain(unread)
+			h.Title, h.Subtitle, h.IsMessage = formatMoney(tx.Balance(r.ID), r.Currency), req.explain(unread), true
 		default:
 			h.Title, h.Subtitle = req.accountMessages(tx, r, account)
 			page.Money = req.accountMoney(tx, r, account)
@@ -224,7 +227,7 @@ func (req *request) accountMoney(tx *store.ReadTx, r *registry.Registrar, a *led
 		Plot: plotBalance(r, a, spendable, req.now), Latest: table{Label: "Latest entries", Columns: entryColumns()},
 		Month: sumsOfMonth(r, a.Month(month), month), Previous: month.Add(-1), Warning: registry.FormatAmount(r.LowBalanceMinor, r.Currency),
 	}
-	m.Others, m.Tasks = req.otherAccounts(tx, r), req.allowed([]link{
+	m.Others, m.Tasks = req.otherAccounts(tx, r), req.allowedOrExplained([]link{
 		{Text: "Invoices", URL: accountPath(r, "invoices")}, {Text: "Billing details", URL: accountPath(r, "billing")},
 		{Text: "Book a fee or a credit", URL: accountPath(r, "book")}, {Text: "Open an account in another currency", URL: accountPath(r, "currency")},
 	})

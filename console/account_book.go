@@ -86,7 +86,7 @@ func (req *request) otherAccounts(tx *store.ReadTx, r *registry.Registrar) (acco
 		} {
 			links = append(links, link{Text: page[0], URL: withQuery(accountPath(r, page[1]), "currency", a.Currency)})
 		}
-		accounts = append(accounts, otherAccount{formatMoney(tx.AccountBalance(store.RegistrarAccount(r.ID), a.Currency), a.Currency), req.allowed(links)})
+		accounts = append(accounts, otherAccount{formatMoney(tx.AccountBalance(store.RegistrarAccount(r.ID), a.Currency), a.Currency), req.allowedOrExplained(links)})
 	}
 	return accounts
 }

@@ -43,3 +43,15 @@ func TestProposalTitles(t *testing.T) {
 		}
 	}
 }
+
+func TestItemsOfPlansHaveNoVerbsForNames(t *testing.T) {
+	for want, item := range map[string]*fsmpb.PlanItem{
+		actionName("note_add", 0): {Name: "note_add"},
+		"Registrar house":         {Kind: uint32(registry.KindRegistrar), Name: "house"},
+		"a.example":               {Kind: uint32(registry.KindDomain), Name: "a.example"},
+	} {
+		if got := itemName(item); got != want || got == "note_add" {
+			t.Errorf("%v is named %q, want %q", item, got, want)
+		}
+	}
+}

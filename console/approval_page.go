@@ -197,7 +197,10 @@ func showProposal(req *request) error {
 	if err != nil {
 		return err
 	}
-	h := head{Title: p.title, Crumbs: approvalCrumbs(), Subtitle: p.state + ". " + p.blockingReason(req, true)}
+	h := head{Title: p.title, Crumbs: approvalCrumbs(), Subtitle: p.state + "."}
+	if p.isUndecided {
+		h.Subtitle, h.IsMessage = p.state+". "+p.blockingReason(req, true), p.obstacle != ""
+	}
 	if p.blockingReason(req, true) == "" {
 		h.Actions = append(h.Actions, link{Text: "Approve", URL: proposalAddress(p.Number) + "/approve", Main: true})
 	}

@@ -45,7 +45,7 @@ func withOneName(body proto.Message, at int) proto.Message {
 
 func effectCells(d difference) []cell {
 	if d.Problem != "" {
-		return []cell{{Text: d.Subject}, valueCell(d.Before), {Text: d.Problem, Class: "st stop"}}
+		return []cell{{Text: d.Subject}, valueCell(d.Before), {Text: d.Problem, Class: "st stop", IsMessage: true}}
 	}
 	return []cell{{Text: d.Subject}, valueCell(d.Before), valueCell(d.After)}
 }

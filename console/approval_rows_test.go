@@ -47,7 +47,7 @@ func TestStorySecondPersonSeesTheAuthorsRows(t *testing.T) {
 		{"/people/set?person=auditor&role=finance", "/people/show?person=auditor", "Roles viewer finance", "Roles finance"},
 		{"/erasures/retention?history=7y", "/erasures", "7 years", "Former personal data 7 years"},
 		{"/cases/D-1/extend?names=meadow.example", "/cases/D-1", "meadow.example", "meadow.example In the case"},
-		{"/domains/new-1.example/delete?", "/domains/new-1.example", "nobody can restore it", "Name new-1.example"},
+		{"/domains/new-1.example/delete?", "/domains/new-1.example", "nobody can restore it", "Registration Deleted"},
 		{"/approvals/rules/change?lapse_days=3", "/approvals/rules", "Time to decide 7 days 3 days", "Time to decide 3 days"},
 	} {
 		number := fmt.Sprint(i + 1)

@@ -149,6 +149,9 @@ func proposalTitle(method, verb string, body proto.Message) string {
 	if set, _ := body.(*fsmpb.PersonSet); set.GetInvitation().GetEmail() != "" {
 		return "Invite " + set.GetName() + " at " + set.GetInvitation().GetEmail()
 	}
+	if start, _ := body.(*fsmpb.PlanStart); start.GetAction().GetUndo() != nil {
+		return undoTitle(start.GetAction())
+	}
 	if addsHold(body) {
 		return "Take " + subjectIn(body) + " out of the DNS"
 	}
@@ -181,7 +184,7 @@ func proposalState(tz timeZone, tx *store.ReadTx, p *registry.Proposal) cell {
 	case p.FailedAtOnce():
 		return cell{Text: "Urgent, and failed: " + history.WhyEnded(p.State, p.Code), Class: "soft"}
 	case p.State == registry.ProposalFailed:
-		return cell{Text: "Failed when " + p.DecidedBy + " approved it: " + history.WhyEnded(p.State, p.Code), Class: "st stop"}
+		return cell{Text: "Failed when " + p.DecidedBy + " approved it: " + history.WhyEnded(p.State, p.Code), Class: "st stop", IsMessage: true}
 	case core.IsExecuting(tx, p):
 		return cell{Text: "Being done, with the approval of " + p.DecidedBy, Class: "st wait"}
 	case p.State == registry.ProposalRunning:

@@ -113,8 +113,9 @@ func TestStoryStaffOfOneTLDRunIt(t *testing.T) {
 	c.get("/approvals/2").is(404)
 	c.get("/domains/asked.example").follow("Decide").follow("Approve").submit("Approve", "reason", "papers seen").has("Approved by scoped")
 	c.get("/domains/meadow.example").lacks("WIDE").follow("Write a note").submit("Keep the note", "text", "called the holder").has("called the holder")
-	c.get("/cases").follow("Open a case").submit("Show what", "id", "OWN", "names", "meadow.example").submit("Open the case", "reason", "report").has("OWN").lacks("WIDE")
-	c.get("/cases/-/open").submit("Show what", "id", "MORE", "names", "secret-b.test").has("Your roles are not for .test")
+	c.get("/cases").follow("Open a case").submit("Show what", "id", "OWN", "type", "abuse", "names", "meadow.example").
+		submit("Open the case", "reason", "report").has("OWN").lacks("WIDE")
+	c.get("/cases/-/open").submit("Show what", "id", "MORE", "type", "abuse", "names", "secret-b.test").has("Your roles are not for .test")
 	c.get("/cases/WIDE").is(404)
 	c.get("/search?q=WIDE").is(200).lacks("No measures")
 	cases, err := admin.ListCases(t.Context(), &clusterpb.ListCasesRequest{})

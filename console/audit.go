@@ -204,6 +204,8 @@ func (a *auditReader) actionCell(c *store.Change) cell {
 		return cell{Text: cmp.Or(a.registrarStepOf(c).action(), actionName(verb, c.Kind))}
 	case verb == "case_act" && c.Kind == registry.KindDomain && !c.Deleted:
 		return cell{Text: cmp.Or(caseAction(a.tx, c.Content, c.ROID), actionName(verb, c.Kind))}
+	case verb == "domain_server_update" && c.Kind == registry.KindDomain && !c.Deleted:
+		return cell{Text: cmp.Or(holdAction(a.tx, c), actionName(verb, c.Kind))}
 	default:
 		return cell{Text: cmp.Or(actionByDifference(a.v.zone, a.tx, c), actionName(verb, c.Kind))}
 	}

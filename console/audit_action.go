@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"cadastre/fsm/core"
@@ -28,6 +29,25 @@ func actionByDifference(tz timeZone, tx *store.ReadTx, c *store.Change) string {
 		return ""
 	}
 	return cmp.Or(eventText(tz, old, next), extensionText(tz, old, next))
+}
+
+// holdAction names a change of a domain's locks that only set or lifted the registry's hold. It
+// returns "" for any other.
+func holdAction(tx *store.ReadTx, c *store.Change) string {
+	before := history.Before(tx, c.ROID, c.Index, c.InEntry)
+	if before == nil || before.Deleted || c.Content == nil {
+		return ""
+	}
+	old, next := before.Domain().Statuses, c.Content.Domain().Statuses
+	differs := func(s registry.Status) bool { return s != registry.StatusServerHold && old.Has(s) != next.Has(s) }
+	switch isHeld := next.Has(registry.StatusServerHold); {
+	case isHeld == old.Has(registry.StatusServerHold) || slices.ContainsFunc(slices.Concat(old, next), differs):
+		return ""
+	case isHeld:
+		return "Taken out of the DNS"
+	default:
+		return "Put back into the DNS"
+	}
 }
 
 // caseAction names the action of a case from what it changed in the case or in one of its names. It

@@ -1,12 +1,14 @@
 package console
 
 import (
+	"errors"
 	"unicode/utf8"
 
 	"cadastre/admin/bankfile"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/textfile"
 	"cadastre/query/invoice"
+	"cadastre/registry"
 )
 
 func importStatement(req *request) (*change, error) {
@@ -50,6 +52,9 @@ func (req *request) planStatement(t *bankTable) (*plan, error) {
 		line = append(line, flags...)
 	}
 	file, err := bankfile.Read(req.file("file"), o)
+	if refused, isRefusal := errors.AsType[*registry.Error](err); isRefusal && refused.Field == bankfile.FieldDateOrder {
+		return nil, invalid("date-order", "The file's dates could have the day or the month first. Choose which it is")
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +63,7 @@ func (req *request) planStatement(t *bankTable) (*plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.Rows, p.Notes, p.Warnings = rows, append(file.Notes, planned.Summary()), planned.Warnings()
+	p.Rows, p.Notes, p.Warnings = rows, p.asMessages(append(file.Notes, planned.Summary())...), p.asMessages(planned.Warnings()...)
 	if planned.Booked+planned.Waiting > 0 {
 		p.Button = "Import " + counted(planned.Booked+planned.Waiting, "payment", "payments")
 	} else if planned.HasNews() {

@@ -76,7 +76,7 @@ func listClosedMonths(req *request) (*list, error) {
 		next = link{Text: "Resume invoices", URL: "/billing/resume", Main: true}
 	}
 	l := &list{
-		Head: head{Title: "Billing", Subtitle: status.Summary, Actions: []link{
+		Head: head{Title: "Billing", Subtitle: status.Summary, IsMessage: true, Actions: []link{
 			{Text: "Bank payments", URL: paymentsPath}, {Text: "Payment requests", URL: paymentRequestsPath}, {Text: "Revenue", URL: "/billing/revenue"},
 			{Text: "The year", URL: yearPath},
 			{Text: "Invoices", URL: "/billing/invoices"}, {Text: "Overdue", URL: "/billing/unpaid"}, {Text: "Settings", URL: "/billing/settings"}, next,
@@ -159,7 +159,7 @@ func resumeInvoices(req *request) (*change, error) {
 		return nil, err
 	}
 	return &change{
-		Head: head{Title: "Resume invoices after a restore", Subtitle: status.Summary, Crumbs: billingCrumbs()}, Back: "/billing",
+		Head: head{Title: "Resume invoices after a restore", Subtitle: status.Summary, IsMessage: true, Crumbs: billingCrumbs()}, Back: "/billing",
 		Fields: []field{
 			{Name: "last", Label: "Last number that was ever issued", Hint: `Of an invoice or a credit note, or "none".`, Required: true, Mono: true},
 			{Name: "files", Label: "The lost documents", Hint: "A UBL file, or a ZIP archive of them.", Kind: fieldFile},

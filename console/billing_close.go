@@ -23,7 +23,7 @@ func closeMonth(req *request) (*change, error) {
 		fields = append(fields, field{Name: "elsewhere", Label: "Earlier months", Kind: fieldTicks, Options: []option{confirm}})
 	}
 	return &change{
-		Head: head{Title: "Close a month", Subtitle: status.Summary, Crumbs: billingCrumbs()}, Back: "/billing", Fields: fields,
+		Head: head{Title: "Close a month", Subtitle: status.Summary, IsMessage: true, Crumbs: billingCrumbs()}, Back: "/billing", Fields: fields,
 		Plan: func() (*plan, error) { return req.closingPlan(status) },
 	}, nil
 }
@@ -59,7 +59,8 @@ func (req *request) closingPlan(status *invoice.BillingStatus) (*plan, error) {
 		p.Notes = append(p.Notes, fmt.Sprintf("In %s: payments of %s and charges of %s. The invoices are for %s with %s of tax, and ask for %s.",
 			t.Currency, t.Payments, t.Charges, t.Invoiced, t.Tax, t.Due))
 	}
-	p.Notes = append(p.Notes, totals.Notes()...)
+	p.Notes = append(p.Notes, p.asMessages(totals.Notes()...)...)
+	p.asMessages(totals.Warnings...)
 	if count := len(status.Incomplete); count > 0 {
 		p.Warnings = append(p.Warnings, counted(count, "registrar lacks", "registrars lack")+" billing details. The closing waits for those that have charges.")
 	}

@@ -18,7 +18,7 @@ import (
 // textFields returns a field for each text, with a field for the street inserted after the first.
 func textFields(texts []invoice.Text, street []string) (fields []field) {
 	for _, t := range texts {
-		f := field{Name: t.Name, Label: t.Label, Hint: strings.ToUpper(t.Help[:1]) + t.Help[1:] + ".", Value: *t.Value}
+		f := field{Name: t.Name, Label: t.Label, Hint: strings.ToUpper(t.Help[:1]) + t.Help[1:] + ".", IsMessage: true, Value: *t.Value}
 		if f.Kind = map[string]fieldKind{"country": fieldCountry, "email": fieldEmail, "tax-rate": fieldPercent}[t.Name]; f.Kind == fieldCountry {
 			f.Hint = ""
 		}

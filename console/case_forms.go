@@ -32,10 +32,11 @@ func reviewField() field {
 	return field{Name: "review", Label: "Review by", Kind: fieldDay}
 }
 
-func newCaseFields() []field {
+// newCaseFields returns the fields of a new case. Its type is the first of the choices at first.
+func newCaseFields(types []option) []field {
 	return []field{
 		{Name: "id", Label: "Number of the case", Hint: "As the court or provider has it. If that case is open already, the names join it.", Required: true},
-		{Name: "type", Label: "Type", Kind: fieldSelect, Options: caseTypes, Value: registry.CaseUDRP},
+		{Name: "type", Label: "Type", Kind: fieldSelect, Options: types, Value: types[0].Value},
 		{Name: "secret", Label: "Registrars", Kind: fieldSelect, Options: []option{{"", secrecyText(false)}, {"true", secrecyText(true)}}},
 		reviewField(),
 	}
@@ -45,22 +46,35 @@ func openCase(req *request) (*change, error) {
 	lock := field{Name: "lock", Label: "At once", Kind: fieldTicks, Options: []option{{"true", "Lock the names"}}, Values: []string{"true"}}
 	choice, chosen := req.choiceOfNames()
 	return &change{
-		Head: head{Title: "Open a case", Subtitle: chosen, Crumbs: caseCrumbs("")[:1]}, Back: "/cases", Fields: append(newCaseFields(), choice, lock),
+		Head: head{Title: "Open a case", Subtitle: chosen, Crumbs: caseCrumbs("")[:1]}, Back: "/cases",
+		Fields: append(newCaseFields(append([]option{{Label: "Choose"}}, caseTypes...)), choice, lock),
 		Plan: func() (*plan, error) {
 			names, err := req.chosenNames(maxBulkNames)
 			if err != nil {
 				return nil, err
 			}
-			return req.planCase("Open the case", req.value("id"), names, req.value("lock") != "")
+			p, err := req.planCase("Open the case", req.value("id"), names, req.value("lock") != "")
+			if err == nil {
+				p.Rows = append(newCaseRows(p.Commands[0].GetCaseOpen()), p.Rows...)
+			}
+			return p, err
 		},
 	}, nil
+}
+
+// newCaseRows shows the type and the secrecy of a new case. It returns nil if names join an open one.
+func newCaseRows(open *fsmpb.CaseOpen) []difference {
+	if open.GetType() == "" {
+		return nil
+	}
+	return []difference{{Subject: "Type", After: caseTypeText(open.GetType())}, {Subject: "Registrars", After: secrecyText(open.GetSecret())}}
 }
 
 // lockForCase returns the form that locks a record for a case. The case's fields stand below the
 // preview, beside the reason. If they name an open case that changes what will happen, the preview
 // is shown again.
 func lockForCase(req *request, r *record) *change {
-	fields := newCaseFields()
+	fields := newCaseFields(caseTypes)
 	for i := range fields {
 		fields[i].Late = true
 	}
@@ -101,13 +115,15 @@ func (req *request) planCase(button, id string, names []string, locks bool) (*pl
 		c, found := v.Case(id)
 		switch {
 		case !found && v.IsCaseIDTaken(id):
-			return invalid("id", "The number "+id+" is that of a case beyond your TLDs")
+			return invalid("id", "The number “"+id+"” is that of a case beyond your TLDs")
+		case !found && id != "" && req.value("type") == "":
+			return invalid("type", "Choose the type of the new case")
 		case !found:
 			c, open.Type, flags, p.Done = &visible.Case{}, req.value("type"), append(flags, "--type", req.value("type")), "Case "+id+" is open."
 		case !c.ClosedAt.IsZero():
-			return invalid("id", "The case "+id+" is closed")
+			return invalid("id", "The case “"+id+"” is closed")
 		case open.GetSecret() && !c.IsSecret:
-			return invalid("secret", "The case "+id+" is open already, and registrars are told of it")
+			return invalid("secret", "The case “"+id+"” is open already, and registrars are told of it")
 		}
 		p.Commands, p.Lines = []*fsmpb.Command{{Body: &fsmpb.Command_CaseOpen{CaseOpen: open}}}, []string{
 			req.lineAbout([]string{"case", "open"}, flags, cmp.Or(id, "NUMBER")),

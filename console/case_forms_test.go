@@ -16,6 +16,26 @@ func TestStorySecretCaseIsKeptFromTheRegistrar(t *testing.T) {
 	}
 }
 
+func TestStoryCaseIsOpenedAsItWasTyped(t *testing.T) {
+	t.Parallel()
+	const id = "RB 2027/RFC 12"
+	s := newSite(t, 1)
+	clerk := s.as(t, "support")
+	form := clerk.get("/cases/-/open")
+	form.submit(showChanges, "id", id, "names", "meadow.example").has("Choose the type of the new case")
+	form.submit(showChanges, "id", id, "names", "meadow.example", "type", "court", "secret", "true").
+		has("Type none Court order", "Registrars none Are not told").submit("Open the case", "reason", "order").has("Case "+id+" is open.", "Court order, secret")
+	s.run(t, "case", "close", id, "--reason", "ended", "--yes")
+	form.submit(showChanges, "id", id, "names", "meadow.example").has("The case “" + id + "” is closed")
+
+	const reason = "Want it off, see docs/brief.md --urgent (RFC 12)"
+	s.askSecondFor(t, "'hold'")
+	clerk.get("/domains/meadow.example").follow("Take out").submit("Take", "reason", reason)
+	s.as(t, "operator").get("/approvals/1/approve").has("proposed it: "+reason).submit("Approve", "reason", "seen").lacks("no longer be decided")
+	s.as(t, "auditor").get("/cluster").has("You need the keeper role for “Add a node”")
+	s.as(t, "auditor").get("/registrars/registrar-a").has("You need the finance role for “Billing details”")
+}
+
 func TestStoryNamesAndMeasuresLeaveACase(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1)

@@ -132,8 +132,12 @@ func caseRow(tz timeZone, v *visible.View, c *visible.Case, now time.Time) row {
 		review.Text = "Overdue since " + review.Text
 		review.Class = "st warn"
 	}
+	kind := cell{Text: caseTypeText(c.Type), Value: c.Type}
+	if c.IsSecret {
+		kind.Text += ", secret"
+	}
 	return row{Cells: []cell{
-		objectCell(registry.KindCase, c.ID), {Text: caseTypeText(c.Type), Value: c.Type},
+		objectCell(registry.KindCase, c.ID), kind,
 		{Text: formatCount(c.Names), Value: fmt.Sprint(c.Names)}, {Text: caseMeasures(tz, c)},
 		{Text: c.OpenedBy}, review, {Text: tz.day(c.OpenedAt), Value: formatISO(c.OpenedAt), Class: "nw"}, {Text: v.Read(c.Reason)},
 	}}

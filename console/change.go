@@ -59,6 +59,8 @@ type plan struct {
 	Notes []string
 	// Warnings describe possible harm.
 	Warnings []string
+	// messages are those notes and warnings that are messages of the program; see asMessages.
+	messages []string
 	// Template, if any, is executed with Data below the rows.
 	Template string
 	Data     any
@@ -190,7 +192,7 @@ func (req *request) serveChange(describe func(*request) (*change, error)) error 
 	if err != nil {
 		return err
 	}
-	if page.HasForm && req.r.Method != http.MethodPost && req.value("preview") == "" {
+	if page.HasForm && ((req.r.Method != http.MethodPost && req.value("preview") == "") || req.bringsOnlyTicks(page)) {
 		return req.showChange(c, page, nil)
 	}
 	err = cmp.Or(req.preview(c, page), conflict)
@@ -331,4 +333,11 @@ func (req *request) showOutcome(crumbs []link, done *outcome) error {
 		*outcome
 		More template.HTML
 	}{done, more})
+}
+
+// bringsOnlyTicks reports whether a list has sent its ticked rows to a form that needs further entries.
+func (req *request) bringsOnlyTicks(page *changePage) bool {
+	sent := req.r.PostForm
+	isFromList := !sent.Has("_version") && (sent.Has("key") || sent.Has("filter"))
+	return isFromList && slices.ContainsFunc(page.Early, func(f field) bool { return f.Required && f.Value == "" })
 }

@@ -16,7 +16,7 @@ const (
 )
 
 func checkHead(title, subtitle string) head {
-	return head{Title: title, Tab: "Check the data", Crumbs: clusterCrumbs(), Subtitle: subtitle}
+	return head{Title: title, Tab: "Check the data", Crumbs: clusterCrumbs(), Subtitle: subtitle, IsMessage: true}
 }
 
 func showCheck(req *request) error {

@@ -83,8 +83,8 @@ func showCluster(req *request) error {
 	if c.successor() != "" {
 		page.NodeActions = []link{{Text: "Move leadership", URL: "/cluster/leader?preview=1"}}
 	}
-	page.NodeActions = req.allowed(append(page.NodeActions, link{Text: "Add a node", URL: "/cluster/admit?preview=1"}))
-	page.DutyActions = req.allowed([]link{
+	page.NodeActions = req.allowedOrExplained(append(page.NodeActions, link{Text: "Add a node", URL: "/cluster/admit?preview=1"}))
+	page.DutyActions = req.allowedOrExplained([]link{
 		{Text: "Announce maintenance", URL: "/maintenance/new"}, {Text: "Check the data", URL: "/cluster/check"}, {Text: "Rehearse", URL: rehearsalPath},
 	})
 	var waiting []task

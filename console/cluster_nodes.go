@@ -117,8 +117,8 @@ func showNode(req *request) error {
 	m := c.Members.GetMembers()[place]
 	heard := c.hours[place].GetHeard()
 	h := head{Title: m.GetId(), Crumbs: clusterCrumbs(), Live: true,
-		Subtitle: memberRole(m) + ". " + c.memberState(place).Text + ". " + upperFirst(m.GetProblem()),
-		Actions:  []link{{Text: "Renew its certificate", URL: pathTo("cluster", "nodes", m.GetId(), "certificate")}}}
+		Subtitle: memberRole(m) + ". " + c.memberState(place).Text + ". " + upperFirst(m.GetProblem()), IsMessage: true,
+		Actions: []link{{Text: "Renew its certificate", URL: pathTo("cluster", "nodes", m.GetId(), "certificate")}}}
 	if mayLead(m) {
 		h.Actions = append(h.Actions, link{Text: "Make it the leader", URL: withQuery("/cluster/leader", "to", m.GetId(), "preview", "1")})
 	}

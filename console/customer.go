@@ -232,7 +232,7 @@ func (p *customerPage) nameRow(d *registry.Domain, contact cell) row {
 	state := cell{Text: "Registered", Class: "st"}
 	for _, s := range p.v.States(d, p.zone.get()) {
 		if s.Kind == namestate.Expired || d.Phase != registry.PhaseNone {
-			state = cell{Text: s.ForStaff, Class: stateClasses[s.Kind]}
+			state = cell{Text: s.ForStaff, Class: stateClasses[s.Kind], IsMessage: true}
 		}
 	}
 	role := "Registrant"

@@ -45,7 +45,7 @@ func joinEqualCustomers(req *request) (*change, error) {
 func (req *request) customerIn(v *visible.View, name string) (*invoice.Customer, error) {
 	c, err := v.Customer(req.number(name), "") // no customer has the number 0
 	if err != nil {
-		return nil, invalid(name, "There is no customer with the number "+req.value(name))
+		return nil, invalid(name, "There is no customer with the number “"+req.value(name)+"”")
 	}
 	return c, nil
 }

@@ -38,7 +38,10 @@ func checkTickedNames(t *testing.T, s *site, clerk *client) {
 	list.submit("Take out of the DNS", "key", "meadow.example").has("web sites and mail stop").submit("Take 1 name out of the DNS", "reason", "phishing").
 		follow("Undo this plan").has("Taken out of the DNS Not taken out of the DNS").lacks("serverHold")
 	list.submit("Put back into the DNS", "key", "meadow.example").submit("Put 1 name back", "reason", "clean").has("Put 1 of 1 name back into the DNS")
-	clerk.get("/domains?q=old-").submit("Open a case", "filter", "q=old-").submit("Show what", "id", "all-old").has("old-1.example", "old-2.example")
+	clerk.get("/audit?object=meadow.example").has("Taken out of the DNS", "Put back into the DNS")
+	list.submit("Transfer", "key", "old-1.example").is(200).has("New registrar").lacks("Fill in")
+	clerk.get("/domains?q=old-").submit("Open a case", "filter", "q=old-").submit("Show what", "id", "all-old", "type", "abuse").
+		has("old-1.example", "old-2.example")
 
 	var many []string
 	for i := range 501 {

@@ -110,7 +110,8 @@ func (req *request) renderDelegationTest(title, subtitle string, page *delegatio
 		{Name: "ds", Label: "DS records", Kind: fieldLines, Mono: true, Hint: `Leave this empty to test those that the domain has, or write "none". Give one on each line: key tag, algorithm, digest type and digest.`},
 	})
 	return req.render("delegation_test.html",
-		head{Title: title, Tab: "Test a name", Subtitle: subtitle, Status: page.status, Crumbs: []link{{Text: "Failing name servers", URL: failingPath}}}, page)
+		head{Title: title, Tab: "Test a name", Subtitle: subtitle, IsMessage: true, Status: page.status,
+			Crumbs: []link{{Text: "Failing name servers", URL: failingPath}}}, page)
 }
 
 const delegationTestIntro = "The registry asks the name servers whether they serve the domain, agree with each other, and sign it as its DS records say. This changes nothing."

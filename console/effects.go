@@ -113,8 +113,17 @@ func commandValues(tz timeZone, tx *store.ReadTx, body proto.Message) (rows []di
 		for _, d := range lockDifferences(nil, c.(lockChanges).GetAddStatuses(), c.(lockChanges).GetRemoveStatuses()) {
 			rows = append(rows, difference{Subject: d.Subject, After: d.After})
 		}
-	case *fsmpb.DomainServerSet:
-		rows = effectsOnDomain(tz, tx, &registry.Domain{}, c)
+	case *fsmpb.DomainServerSet, *fsmpb.DomainServerTransfer, *fsmpb.DomainLock, *fsmpb.DomainUnlock:
+		for _, d := range effectsOnDomain(tz, tx, &registry.Domain{}, c) {
+			rows = append(rows, difference{Subject: d.Subject, After: d.After})
+		}
+	case *fsmpb.DomainServerDelete:
+		rows = []difference{{Subject: "Registration", After: "Deleted"}}
+		if c.GetNow() {
+			rows[0].After = "Deleted and free; nobody can restore it"
+		}
+	case *fsmpb.DomainServerRestore:
+		rows = []difference{{Subject: "Registration", After: "Restored"}}
 	case *fsmpb.CaseOpen:
 		rows = rowsOfNames(c.GetNames(), func(name string) difference { return difference{Subject: name, After: "In the case"} })
 	case *fsmpb.CaseRelease:
@@ -135,6 +144,9 @@ func commandValues(tz timeZone, tx *store.ReadTx, body proto.Message) (rows []di
 		rows = ruleValues(rulesIn(c))
 	case *fsmpb.PlanStart:
 		rows = []difference{{Subject: counted(c.GetObjects(), "object", "objects"), After: upperFirst(tz.withReadableTimes(plans.ActionText(c.GetAction())))}}
+		if c.GetAction().GetUndo() != nil {
+			rows[0].After = undoText(tz, c.GetAction())
+		}
 	}
 	if len(rows) == 0 {
 		return fieldWriter{zone: tz}.values(body)
@@ -216,7 +228,11 @@ func effectsOnDomain(tz timeZone, tx *store.ReadTx, d *registry.Domain, body pro
 			add("Registrant", string(d.Registrant), c.GetRegistrant())
 		}
 		if d.Name != "" && core.GetsNewHolder(tx, d, registry.ContactID(c.GetRegistrant())) {
-			rows = append(rows, replacedContacts(orders.PartsOf(d)[orders.Contacts], c.GetRegistrant())...)
+			others := orders.PartsOf(d)[orders.Contacts]
+			for _, set := range c.GetContacts() { // these roles have rows of their own
+				others = slices.DeleteFunc(others, func(contact string) bool { return strings.HasPrefix(contact, set.GetRole()+":") })
+			}
+			rows = append(rows, replacedContacts(others, c.GetRegistrant())...)
 		}
 		for _, set := range c.GetContacts() {
 			role := registry.ContactRole(set.GetRole())

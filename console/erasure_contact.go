@@ -207,7 +207,7 @@ func addErasedContacts(v erasureView, p *plan, planned *person.Erasure) error {
 		change.Before = strings.TrimSpace(who + "\n" + change.Before)
 		p.Rows = append(p.Rows, change)
 		if warning := v.MoneyOfErased(&c); warning != "" && !slices.Contains(p.Warnings, warning) {
-			p.Warnings = append(p.Warnings, warning)
+			p.Warnings = append(p.Warnings, p.asMessages(warning)...)
 		}
 	}
 	return nil

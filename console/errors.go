@@ -76,7 +76,7 @@ func httpStatus(err error) int {
 
 // fail answers with the page of an error.
 func (req *request) fail(err error) {
-	h := head{Title: "This did not work", Subtitle: req.explain(err), Status: httpStatus(err)}
+	h := head{Title: "This did not work", Subtitle: req.explain(err), IsMessage: true, Status: httpStatus(err)}
 	switch h.Status {
 	case http.StatusNotFound:
 		h.Title = "Not found"

@@ -39,9 +39,11 @@ const (
 type field struct {
 	Name, Label string
 	// Hint is shown below the field in a form, and inside the field in a filter.
-	Hint    string
-	Kind    fieldKind
-	Options []option
+	Hint string
+	// IsMessage marks a hint that was written for the command line; see words.go.
+	IsMessage bool
+	Kind      fieldKind
+	Options   []option
 	// Value, or Values for several, is the initial content of the field in a change's form.
 	Value    string
 	Values   []string

@@ -11,7 +11,7 @@ func listIDNTables(req *request) (*list, error) {
 	l := &list{
 		Head: head{
 			Title: "IDN tables", Crumbs: []link{{Text: "TLDs", URL: "/tlds"}},
-			Subtitle: "A TLD offers the tables whose tags are in its policy. Operators load further ones (cadastre tld tables load).",
+			Subtitle: "A TLD offers the tables whose tags are in its policy. Operators load further ones (cadastre tld tables load).", IsMessage: true,
 		},
 		Filters: []field{{Name: "q", Label: "Tag"}}, Empty: "There is no such table.",
 		Columns: []column{

@@ -77,6 +77,8 @@ func checkStatementWithHeadings(t *testing.T, s *site, references map[string]str
 	first := headings + "15-03-2027;Ren\xe9e;Bij;24,20;" + references["bakery"] + "\r\n15-03-2027;M;Bij;20,00;" + references["builder"] + "\r\n"
 	form := finance.get("/billing/import").submit(showChanges, "file", first).is(200).has("Naam: Renée", "Bedrag (EUR): 24,20", "not in UTF-8")
 	form.submit(showChanges, "opening", "0", "closing", "44,20").has("Choose the column of the booking day")
+	form.submit(showChanges, "opening", "0", "closing", "44,20", "column-date", "0", "column-direction", "2", "column-amount", "3", "column-text", "4").
+		has("Order of dates", "day or the month first. Choose").lacks("dmy or mdy")
 	form.submit(showChanges, "opening", "0", "closing", "44,20", "date-order", "dmy",
 		"column-date", "0", "column-payer", "1", "column-direction", "2", "column-amount", "3", "column-text", "4").
 		has(references["bakery"]+": paid in full", references["builder"]+": 4.20 EUR too little").submit("Import 2 payments").has("2 booked")
@@ -84,6 +86,11 @@ func checkStatementWithHeadings(t *testing.T, s *site, references map[string]str
 	finance.get("/billing/import").submit(showChanges, "file", second).has("those of the last import").
 		submit(showChanges, "opening", "44,20", "closing", "41,20").has("Café").submit("Import 1 payment")
 	finance.get("/billing/payments").follow("Assign").has("Café: kosten")
+	s.as(t, "support").get("/billing/payments").has("Café", "kosten")
+	for _, address := range []string{"/billing/payments", "/billing/payments.csv"} {
+		s.as(t, "auditor").get(address).has("3.00").lacks("Café", "kosten")
+	}
+	s.as(t, "auditor").get("/billing/payments?q=kosten").has("need the role support or finance").lacks("3.00")
 	finance.get("/billing/payments").lacks("/billing/unassign").follow("Dismiss").has("Dismiss 1 payment")
 	s.run(t, "clock", "advance", "1m")
 }
@@ -202,5 +209,14 @@ func checkInvoicesByName(t *testing.T, s *site) {
 	// one direct sale, its credit note, and one invoice for each of two registrars
 	if len(names) != 8 || names[0] != "INV-000001.pdf" || names[7] != "INV-000004.xml" {
 		t.Errorf("the archive has %q", names)
+	}
+	auditor = s.as(t, "auditor")
+	auditor.get("/registrars/nic/invoices/INV-000001.xml").is(http.StatusForbidden).lacks("Anna")
+	auditor.get("/billing/invoices").has("Needs the role support or finance")
+	file = auditor.get("/billing/archive?month=2027-03").is(200).Body
+	archive, err = zip.NewReader(strings.NewReader(file), int64(len(file)))
+	must(t, err)
+	if got := archive.File; len(got) != 5 || got[0].Name != "INV-000003.pdf" || got[4].Name != "read-me.txt" {
+		t.Errorf("a viewer's archive has %d files, and not only the registrars' invoices and a note", len(got))
 	}
 }

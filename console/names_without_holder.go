@@ -15,7 +15,7 @@ func listNamesWithoutHolder(req *request) (*list, error) {
 	l := &list{
 		Head: head{
 			Title: "Names without a holder", Crumbs: billingCrumbs(),
-			Subtitle: "Nobody can be asked to pay for these names, so they are kept past their expiry. " + invoice.NoHolderAdvice,
+			Subtitle: "Nobody can be asked to pay for these names, so they are kept past their expiry. " + invoice.NoHolderAdvice, IsMessage: true,
 		},
 		Empty:   "No name without a holder expires soon.",
 		Columns: []column{{Name: "name", Label: "Name"}, {Name: "expires_at", Label: "Expires"}},

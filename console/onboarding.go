@@ -102,7 +102,7 @@ func registrarActivation(req *request, r *registry.Registrar) (*change, error) {
 			return p, req.view(func(tx *store.ReadTx) error {
 				for _, step := range onboarding.Checklist(tx, r, time.Now()) {
 					if len(rows) > 0 && !step.IsDone && step.Name != onboarding.Activation {
-						p.Warnings = append(p.Warnings, step.Title+": "+step.Detail)
+						p.Warnings = append(p.Warnings, p.asMessages(step.Title+": "+step.Detail)...)
 					}
 				}
 				return nil

@@ -214,11 +214,11 @@ func (c *correction) send() (*outcome, error) {
 	for place, i := range c.items {
 		result := cell{Text: "Changed.", Class: "st"}
 		if i.problem != "" {
-			result = cell{Text: "Not changed. " + i.problem, Class: "st stop"}
+			result = cell{Text: "Not changed. " + i.problem, Class: "st stop", IsMessage: true}
 		} else if place > 0 && !c.isTicked(i.name) {
 			result = cell{Text: "Left out.", Class: "soft"}
 		} else if err := c.sendItem(place); err != nil {
-			result = cell{Text: c.explain(err), Class: "st stop"}
+			result = cell{Text: c.explain(err), Class: "st stop", IsMessage: true}
 		} else {
 			changed++
 		}

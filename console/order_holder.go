@@ -20,7 +20,7 @@ const maxHolderChoices = 20
 type holderChoice struct {
 	options []option
 	hasMore bool
-	// err is set if the look at them could not be recorded.
+	// err is set if the look at them could not be recorded, or if only an applicant fits.
 	err error
 }
 
@@ -90,8 +90,26 @@ func (o *ordering) findHolders(typed string) (choice holderChoice) {
 		}
 		choice.options = append(choice.options, option{string(c.ID), o.holderText(c, name)})
 	}
+	if err == nil && len(names) == 0 {
+		err = refuseApplicant(v, search.Pasted(typed))
+	}
 	choice.hasMore, choice.err = hasMore, err
 	return choice
+}
+
+// refuseApplicant explains why somebody whom the text means cannot be picked yet. It returns nil if
+// the text means no applicant.
+func refuseApplicant(v *visible.View, text string) error {
+	numbers := v.CustomersAsked("", search.Matcher(text))
+	if len(numbers) == 0 {
+		return nil
+	}
+	names, err := v.Names([]visible.Who{v.WhoIsCustomer(numbers[0])}, "choice of a registrant")
+	if err != nil {
+		return err
+	}
+	return invalid("registrant", fmt.Sprintf("Customer %d, “%s”, has applied on the site, and can be picked once that is paid. "+
+		"Book the payment first, or leave this empty and enter a new customer", numbers[0], names[0]))
 }
 
 // holderText returns "Jane Doe, Ghent (jane-1, customer 7, with 4.90 EUR of credit)", or as much of

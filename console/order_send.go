@@ -63,7 +63,7 @@ func (o *ordering) sendMany(items []*orderItem) (*outcome, error) {
 			}
 			switch answer, err := o.exchange(in, i.body, i.extensions...); {
 			case err != nil:
-				result = cell{Text: o.explain(err), Class: "st stop"}
+				result = cell{Text: o.explain(err), Class: "st stop", IsMessage: true}
 				hasStopped = answer == nil || answer.Code() >= eppClosing
 			case o.isWaiting(answer):
 				result = cell{Text: "Waits for the registry.", Class: "st wait"}

@@ -77,7 +77,7 @@ func listHeldNames(req *request) (*list, error) {
 	}
 	return l, req.view(func(tx *store.ReadTx) error {
 		periods := holds.ReadPeriods(tx, req.Registrar)
-		l.Head.Subtitle = periods.Summary()
+		l.Head.Subtitle, l.Head.IsMessage = periods.Summary(), true
 		if periods.Held {
 			l.Head.Actions = []link{{Text: "End or extend the hold", URL: "/periods/resume"}}
 		}

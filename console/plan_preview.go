@@ -33,7 +33,7 @@ func (req *request) previewPlan(words planWords, action *fsmpb.PlanAction, names
 	hasTicks := action.GetUndo() == nil && len(names) <= maxBulkNames
 	p := &plan{Dangerous: true, Try: triedAlready, Total: "In all: " + plans.CountsText(counts, registry.PlanDraft) + "."}
 	if preview.Warning != "" {
-		p.Notes = append(p.Notes, preview.Warning)
+		p.Notes = append(p.Notes, p.asMessages(preview.Warning)...)
 	}
 	if final := plans.FinalDeletionsText(preview.Rows); final != "" {
 		p.Warnings = append(p.Warnings, final)
@@ -81,7 +81,7 @@ func previewAsList(preview *plans.Preview) *list {
 }
 
 func planDifferences(r *clusterpb.PlanRow, hasTick bool) (rows []difference) {
-	name := r.GetItem().GetName()
+	name := itemName(r.GetItem())
 	if r.GetItem().GetOutcome() == registry.ItemUnchanged {
 		return []difference{{Subject: name, Problem: "Nothing to do"}}
 	}
@@ -93,7 +93,7 @@ func planDifferences(r *clusterpb.PlanRow, hasTick bool) (rows []difference) {
 		}
 		rows = []difference{{Subject: name, Before: strings.Join(before, "\n"), After: strings.Join(after, "\n")}}
 		if hasTick {
-			rows[0].Key = name
+			rows[0].Key = r.GetItem().GetName()
 		}
 	}
 	for _, remark := range remarkTexts(r) {

@@ -61,9 +61,7 @@ func undoReport(p *clusterpb.Plan, preview *plans.Preview) string {
 func planActionText(tz timeZone, v *visible.View, action *fsmpb.PlanAction) string {
 	switch body := action.GetBody().(type) {
 	case *fsmpb.PlanAction_Undo:
-		if number, isPlan := strings.CutPrefix(body.Undo.GetActor(), "plan:"); isPlan {
-			return "Undo plan " + number
-		}
+		return undoText(tz, action)
 	case *fsmpb.PlanAction_DomainServerTransfer:
 		return "Transfer to " + v.NameOfRegistrar(registry.RegistrarID(body.DomainServerTransfer.GetTo()))
 	case *fsmpb.PlanAction_DomainServerUpdate:
@@ -76,6 +74,35 @@ func planActionText(tz timeZone, v *visible.View, action *fsmpb.PlanAction) stri
 		return "Change the locks: set “" + locksText(add) + "”, lift “" + locksText(remove) + "”"
 	}
 	return upperFirst(tz.withReadableTimes(plans.ActionText(action)))
+}
+
+// undoTitle names the plan, or the person, whose changes an undo takes back.
+func undoTitle(action *fsmpb.PlanAction) string {
+	actor := action.GetUndo().GetActor()
+	if number, isPlan := strings.CutPrefix(actor, "plan:"); isPlan {
+		return "Undo plan " + number
+	}
+	return "Undo the changes of " + actor
+}
+
+// undoText is undoTitle with the span of time, which says nothing about the undo of a plan.
+func undoText(tz timeZone, action *fsmpb.PlanAction) string {
+	if strings.HasPrefix(action.GetUndo().GetActor(), "plan:") {
+		return undoTitle(action)
+	}
+	return upperFirst(tz.withReadableTimes(plans.ActionText(action)))
+}
+
+// itemName names an item of a plan. An item without a kind is a command that changed no object.
+func itemName(item *fsmpb.PlanItem) string {
+	switch kind := registry.ObjectKind(item.GetKind()); kind {
+	case 0:
+		return actionName(item.GetName(), 0)
+	case registry.KindRegistrar:
+		return "Registrar " + item.GetName()
+	default:
+		return item.GetName()
+	}
 }
 
 // partLabel names a part of an object that a plan changes or leaves.

@@ -21,7 +21,7 @@ func TestStoryFilteredNamesAreChangedAndThatIsUndone(t *testing.T) {
 	s.askSecondFor(t, "'names'")
 	c.get("/plans").follow("Plan 1").has("Name servers: ns1.hoster.invalid → ns.wrong.invalid").follow("Undo this plan").
 		has("It was created by these changes").lacks("stolen").submit("Undo the changes of 2 names", "reason", "wrong list")
-	proposal := s.as(t, "operator").get("/approvals/1").has("Undo the changes of plan:1")
+	proposal := s.as(t, "operator").get("/approvals/1").has("Undo plan 1").lacks("by plan 2", "plan:1")
 	proposal.follow("plan 2").has("Draft: 2 to change", "ns.wrong.invalid → ns1.hoster.invalid")
 	if list := s.run(t, "approval", "list"); !strings.Contains(list, "plan 2: undo the changes of plan:1 since 2") {
 		t.Errorf("the proposal is listed as %s", list)

@@ -68,6 +68,7 @@ func TestStoryDirectCustomer(t *testing.T) {
 	p.sees("pay-application", "To pay: 24.20 EUR", "NL91ABNA0417164300", "Scan this code", "Pay by card")
 	p.selectsByOneClick("24.20", "NL91ABNA0417164300", regexp.MustCompile(`RF\d{18}`).FindString(p.text()))
 	p.mail(customer, "Reference: RF")
+	p.staffFindTheApplicant(t, customer)
 	p.logIn(customer)
 	p.sees("applications", "Your applications bakery.example To pay: 24.20 EUR")
 	p.click("Pay 24.20 EUR")
@@ -173,16 +174,27 @@ func (p *portalStory) getsOnlyOwnInvoices(t *testing.T, reference string) {
 	c.get(file + "2").is(http.StatusNotFound)
 }
 
+func (p *portalStory) staffFindTheApplicant(t *testing.T, address string) {
+	clerk, auditor := p.as(t, "support"), p.as(t, "auditor")
+	for _, page := range []string{"/customers?q=muller", "/customers?q=" + address, "/search?q=muller", "/search?q=" + address} {
+		clerk.get(page).has("Jürg Müller")
+		auditor.get(page).lacks("Müller", "Customer 1")
+	}
+	clerk.get("/customers?q=bakery.example").has("Jürg Müller")
+	clerk.get("/do/domain/new?name=again.example").submit(showChanges, "registrant", "müller").has("Customer 1", "can be picked once that is paid")
+}
+
 func (p *portalStory) staffSeeTheCustomer(t *testing.T) {
-	contact := regexp.MustCompile(`\bw\w{10}\b`).FindString(p.run(t, "billing", "requests", "--show", "overdue"))
+	wantMatch(t, p.run(t, "billing", "requests", "--show", "overdue"), `\bw\w{10}\b`)
 	clerk := &portalStory{browser: p.site.browser(t, "support"), axe: p.axe}
 	clerk.click("1 direct renewal is unpaid after expiry")
 	clerk.sees("staff-requests", "Renew bakery.example")
-	clerk.click(contact)
+	clerk.click("Jürg Müller, Zürich")
 	clerk.sees("staff-customer", "Expired; can be renewed until 5 Apr 2029", "due by 5 Apr 2029", "B2028-02-16", "INV-000002", "Receipt")
-	p.as(t, "auditor").get("/registrars/nic/invoices/INV-000002.pdf").is(http.StatusOK)
+	p.as(t, "auditor").get("/registrars/nic/invoices/INV-000002.pdf").is(http.StatusForbidden)
+	p.as(t, "support").get("/registrars/nic/invoices/INV-000002.pdf").is(http.StatusOK)
 	p.run(t, "billing", "invoices", "--out", t.TempDir())
-	wantMatch(t, p.run(t, "disclosure", "log"), `auditor.*INV-000002`)
+	wantMatch(t, p.run(t, "disclosure", "log"), `support.*INV-000002`)
 }
 
 func (p *portalStory) moneyComesAndGoesByHand(t *testing.T, reference string) {

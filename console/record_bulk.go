@@ -201,7 +201,7 @@ func (action bulkAction) do(req *request, rows []difference, commands map[string
 				result = cell{Text: "Waits for a second person", URL: pathTo("approvals", number), Class: "st wait"}
 			case err != nil:
 				isBroken = httpStatus(err) >= http.StatusInternalServerError
-				result = cell{Text: req.explain(err), Class: "st stop"}
+				result = cell{Text: req.explain(err), Class: "st stop", IsMessage: true}
 			default:
 				done = done + 1
 				result = cell{Text: "Done"}

@@ -125,7 +125,7 @@ var stateClasses = map[namestate.Kind]string{
 // special state, the cell describes its locks.
 func domainState(tz timeZone, tx *store.ReadTx, d *registry.Domain, now time.Time) cell {
 	first := namestate.InZone(tx, d, tz.get())[0]
-	state := cell{Text: first.ForStaff, Class: stateClasses[first.Kind]}
+	state := cell{Text: first.ForStaff, Class: stateClasses[first.Kind], IsMessage: true}
 	switch d = d.Shown(); {
 	case first.Kind != namestate.Active && first.Kind != namestate.Inactive:
 		return state

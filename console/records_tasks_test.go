@@ -72,7 +72,7 @@ func TestStoryTasksOfTheAuditor(t *testing.T) {
 	if selection := b.download("CSV"); strings.Count(selection, ",support,") != strings.Count(selection, "\n")-1 {
 		t.Errorf("the changes of support:\n%s", selection)
 	}
-	b.task("all changes of an object", 1, func() { b.enter("object", "meadow.example"); b.has("Locks changed") })
+	b.task("all changes of an object", 1, func() { b.enter("object", "meadow.example"); b.has("Taken out of the DNS") })
 	if selection := b.download("CSV"); strings.Count(selection, ",meadow.example,") != strings.Count(selection, "\n")-1 {
 		t.Errorf("the changes of meadow.example:\n%s", selection)
 	}
@@ -91,7 +91,7 @@ func TestStoryTasksOfTheAuditor(t *testing.T) {
 	b.task("policy then and now", 2, func() { b.click("Policy then and now"); b.enter("at", "2027-03-20"); b.has("Redemption days 30 40") })
 	b.task("refused logins", 1, func() { b.click("Refused logins"); b.has("No login was refused") })
 	b.task("export the selection", 1, func() {
-		if all := b.download("CSV"); !strings.Contains(all, "support,Locks changed,domain,meadow.example,Phishing,operator") {
+		if all := b.download("CSV"); !strings.Contains(all, "support,Taken out of the DNS,domain,meadow.example,Phishing,operator") {
 			t.Errorf("the export:\n%s", all)
 		}
 	})

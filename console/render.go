@@ -21,6 +21,8 @@ type head struct {
 	// links, the page's file defines a template named "FILE how" instead, such as "domain.html
 	// how".
 	Subtitle string
+	// IsMessage marks a subtitle that is a message of the program; see words.go.
+	IsMessage bool
 	// Actions are buttons; those that the viewer may not open are left out, and a line says which
 	// roles they need.
 	Actions []link

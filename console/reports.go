@@ -104,7 +104,7 @@ func (c *clusterState) offsiteJob(node string, state *clusterpb.OffsiteState) jo
 	case state.GetIsHeld():
 		result = cell{Text: "Held since the restore", Class: "st warn"}
 	case state.GetProblem() != "":
-		result = cell{Text: upperFirst(state.GetProblem()), Class: "st warn"}
+		result = cell{Text: upperFirst(state.GetProblem()), Class: "st warn", IsMessage: true}
 	case at.IsZero():
 	case c.now.Sub(at) > health.StaleOffsite:
 		result = cell{Text: "None since " + c.zone.minute(at), Class: "st warn"}
@@ -135,10 +135,10 @@ func (c *clusterState) backupJobs() (all []job) {
 			}
 		}
 		for _, files := range state.GetUnusable() {
-			d.result = cell{Text: d.result.Text + ". Unusable: " + files.GetExample(), Class: "st warn"}
+			d.result = cell{Text: d.result.Text + ". Unusable: " + files.GetExample(), Class: "st warn", IsMessage: true}
 		}
 		if state.GetProblem() != "" {
-			d.result = cell{Text: "Not saved: " + state.GetProblem(), Class: "st warn"}
+			d.result = cell{Text: "Not saved: " + state.GetProblem(), Class: "st warn", IsMessage: true}
 		}
 		all = append(all, d)
 	}

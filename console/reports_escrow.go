@@ -41,7 +41,7 @@ func escrowJobs(tz timeZone, tx *store.ReadTx, tld *registry.TLD) (all []job) {
 func depositResult(tz timeZone, tx *store.ReadTx, d *registry.Deposit) cell {
 	progress := escrow.Progress(tx, d)
 	arrived := upperFirst(tz.near(d.ArrivedAt, tx.Now())) + ", delivered"
-	c := cell{Value: progress, Class: "st", Text: map[string]string{
+	c := cell{Value: progress, Class: "st", IsMessage: true, Text: map[string]string{
 		"waiting": "Waits to be sent", "sending": "Being sent", "failed": "Not sent", "given-up": "Given up",
 		"delivered": arrived, "reporting": arrived + "; ICANN is yet to be told", "reported": arrived + " and reported to ICANN",
 	}[progress]}

@@ -46,7 +46,7 @@ func monthlyJob(tz timeZone, tx *store.ReadTx, tld *registry.TLD) job {
 			d.next = next.Begin().Format("January") + " due by " + next.DueAt().Add(-time.Second).Format("2 January")
 			if tx.Now().After(next.DueAt()) {
 				d.result.Text = d.result.Text + "; the next is overdue"
-				d.result.Class = "st stop"
+				d.result.Class, d.result.IsMessage = "st stop", true
 			}
 			break
 		}

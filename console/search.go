@@ -1,6 +1,7 @@
 package console
 
 import (
+	"fmt"
 	"math"
 	"net/netip"
 	"slices"
@@ -66,6 +67,7 @@ func searchAll(req *request) (*list, error) {
 		}
 		err := f.findParts()
 		if err == nil {
+			f.findApplicants()
 			err = f.findBeginnings()
 		}
 		if f.hits = append(f.hits, f.offers...); len(f.hits) == 0 && mayOpen {
@@ -249,6 +251,22 @@ func (f *finder) findParts() error {
 	return nil
 }
 
+// findApplicants adds the customers who have applied on the site, and have no contact yet.
+func (f *finder) findApplicants() {
+	v := f.visibleIn(f.tx)
+	if !v.SeesCustomers() {
+		return
+	}
+	numbers := v.CustomersAsked("", search.Matcher(f.text))
+	for _, number := range numbers[:min(len(numbers), hitsPerKind)] {
+		who := cell{Text: fmt.Sprint("Customer ", number), URL: customerAddress(number), Customer: v.WhoIsCustomer(number)}
+		f.hits = append(f.hits, row{Cells: []cell{who, {}, {Text: "Has applied on the site, and is asked to pay"}, {Text: "direct customer", Class: "soft"}}})
+	}
+	if len(numbers) > hitsPerKind {
+		f.further = append(f.further, link{Text: "All customers that fit", URL: withQuery(customersPath, "q", f.text)})
+	}
+}
+
 // contactCell returns a cell that links to a contact. It includes the contact's name and town if
 // look gives access to its personal data.
 func (f *finder) contactCell(id string, look history.Look) cell {
@@ -314,6 +332,9 @@ func (req *request) findCustomers(typed string) (found map[uint64]bool, err erro
 			contacts, _ = search.Contacts(req.ctx, tx, req.house, text, "", maxFoundContacts)
 		}
 		found = v.CustomersOf(numberOf("customer", text), storedName(text), append(contacts, registry.ContactID(text)))
+		for _, number := range v.CustomersAsked(storedName(text), search.Matcher(text)) {
+			found[number] = true
+		}
 		return nil
 	})
 	return found, err

@@ -136,7 +136,7 @@ func (req *request) shutOut(p *registry.Person) (*outcome, error) {
 	if number, waits := proposalFromError(err); waits {
 		done.Message += " The name stays on this list until a second person approves proposal " + number + "."
 	} else if err != nil {
-		done.Message += " The name stays on this list. " + req.explain(err)
+		done.Message += " The name stays on this list. " + req.zone.inPlainWords(req.explain(err)).Text
 	}
 	return done, nil
 }

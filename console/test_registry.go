@@ -98,9 +98,9 @@ func testRegistryPage(req *request) error {
 		h.Subtitle = "It has the rules and prices of your TLDs, play money, and a clock that you move."
 		page.MayStart = true
 	case errors.Is(err, registry.CodeAuthorization), errors.Is(err, registry.CodeOverloaded):
-		h.Subtitle = req.explain(err)
+		h.Subtitle, h.IsMessage = req.explain(err), true
 	case err != nil:
-		h.Subtitle = req.explain(err)
+		h.Subtitle, h.IsMessage = req.explain(err), true
 		h.Actions = afresh
 	default:
 		h.Title = "It is " + req.zone.minute(t.Now) + " here"

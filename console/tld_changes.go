@@ -160,7 +160,7 @@ func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 	}
 	next.ReservedPatterns = before.ReservedPatterns
 	for _, warning := range append(warnings, policy.Warnings(next)...) {
-		p.Warnings = append(p.Warnings, "Warning: "+warning+".")
+		p.Warnings = append(p.Warnings, p.asMessages("Warning: "+warning+".")...)
 	}
 	if err := req.offerRehearsal(p, next); err != nil {
 		return nil, err
@@ -171,7 +171,7 @@ func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 		}
 	}
 	if old != nil && listing.HasNewRules(&old.Policy, &next.Policy) {
-		p.Warnings = append(p.Warnings, req.describeMisfits(put)...)
+		p.Warnings = append(p.Warnings, p.asMessages(req.describeMisfits(put)...)...)
 	}
 	return p, req.view(func(tx *store.ReadTx) error {
 		if tx.FeatureLevel() >= registry.LevelTLDRevision {
@@ -276,7 +276,7 @@ func releaseZone(req *request) (*change, error) {
 						After: "Published, without a limit for " + roughSpan(policy.ReleaseTime),
 					},
 				},
-				Notes:    []string{"Why publication is paused: " + guard.Limit + "."},
+				Notes:    []string{"Why publication is paused: " + req.zone.inPlainWords(guard.Limit).Text + "."},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ZoneRelease{ZoneRelease: &fsmpb.ZoneRelease{Tld: name}}}},
 				Template: "leaving names", Data: findLeavingNames(tx, tld),
 			}

@@ -120,8 +120,9 @@ func showZoneKeys(req *request) error {
 		}
 	}
 	page.Tabs = req.tldTabs(tld)
-	h := head{Title: "Keys of " + string(tld.Name), Crumbs: tldCrumbs(tld), Live: true, Subtitle: page.message(req.zone, reported.GetKeys()[string(tld.Name)]),
-		Actions: []link{{Text: "Roll a key", URL: tldPath(tld, "keys", "roll") + "?preview=1"}}}
+	h := head{Title: "Keys of " + string(tld.Name), Crumbs: tldCrumbs(tld), Live: true, IsMessage: true,
+		Subtitle: page.message(req.zone, reported.GetKeys()[string(tld.Name)]),
+		Actions:  []link{{Text: "Roll a key", URL: tldPath(tld, "keys", "roll") + "?preview=1"}}}
 	if tld.Policy.Signing.Denial == registry.DenialNone {
 		h.Subtitle = "Not signed: forged answers go unnoticed. Keys are made as soon as the policy asks for signatures."
 		h.Actions = []link{{Text: "Create a key", Main: true, URL: withQuery(tldPath(tld, "change"), "part", "Signing", "signing.denial", "nsec3", "preview", "1")}}

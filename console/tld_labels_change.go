@@ -85,7 +85,7 @@ func (k labelKind) load(req *request) (*change, error) {
 		}
 		err = req.view(func(tx *store.ReadTx) error {
 			p = k.planLoad(tx, tld, entries, class, req.value("encoding"))
-			p.Notes = append(p.Notes, notes...)
+			p.Notes = append(p.Notes, p.asMessages(notes...)...)
 			if refused, is := errors.AsType[*registry.Error](labellist.CheckRoom(tld, labelsOf(entries))); is && k == reservedLabels {
 				return invalid(from, upperFirst(refused.Reason)+". Nothing was changed")
 			}

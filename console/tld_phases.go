@@ -90,6 +90,7 @@ func launchPhases() schedule[registry.LaunchPhase] {
 	return schedule[registry.LaunchPhase]{
 		path: "launch-phases", page: phasesPage, add: "Add a phase", change: "Change the phase", remove: "Remove the phase",
 		subtitle: "A TLD with phases takes new names only while one of them runs.",
+		done:     "The phase is scheduled.",
 		entries:  func(p *registry.TLDPolicy) *[]registry.LaunchPhase { return &p.LaunchPhases },
 		blank:    func(*registry.TLD) registry.LaunchPhase { return registry.LaunchPhase{} },
 		begins:   func(p *registry.LaunchPhase) time.Time { return p.StartsAt },

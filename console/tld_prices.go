@@ -112,6 +112,7 @@ func announcedPrices() schedule[registry.PriceChange] {
 	return schedule[registry.PriceChange]{
 		path: "announced-prices", page: pricesPage, add: "Announce new prices", change: "Change the announced prices", remove: "Remove the announced prices",
 		subtitle: "From that time on, registrars pay these prices, without tax.",
+		done:     "The prices are announced.",
 		entries:  func(p *registry.TLDPolicy) *[]registry.PriceChange { return &p.PriceChanges },
 		blank:    func(tld *registry.TLD) registry.PriceChange { return usualPrices(&inForce(tld, endOfTime()).Policy) },
 		begins:   func(c *registry.PriceChange) time.Time { return c.From },
@@ -186,6 +187,7 @@ func announcedRetailPrices() schedule[registry.DirectPriceChange] {
 		path: "announced-retail-prices", page: pricesPage,
 		add: "Announce retail prices", change: "Change the announced retail prices", remove: "Remove the announced retail prices",
 		subtitle: "Payment requests to direct customers that are made from that time on have these prices, which include tax.",
+		done:     "The retail prices are announced.",
 		entries:  func(p *registry.TLDPolicy) *[]registry.DirectPriceChange { return &p.DirectPriceChanges },
 		blank: func(tld *registry.TLD) registry.DirectPriceChange {
 			return retailPrices(&inForce(tld, endOfTime()).Policy)

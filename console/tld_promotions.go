@@ -34,6 +34,7 @@ func promotions() schedule[registry.Promotion] {
 	return schedule[registry.Promotion]{
 		path: "promotions", page: pricesPage, add: "Add a promotion", change: "Change the promotion", remove: "Remove the promotion",
 		subtitle: "It lowers some prices for a while, without a token.",
+		done:     "The promotion is scheduled.",
 		entries:  func(p *registry.TLDPolicy) *[]registry.Promotion { return &p.Promotions },
 		blank:    func(*registry.TLD) registry.Promotion { return registry.Promotion{} },
 		begins:   func(p *registry.Promotion) time.Time { return p.From },

@@ -20,7 +20,9 @@ type schedule[E any] struct {
 	// add, change and remove are the titles of the forms and the labels of their buttons.
 	add, change, remove string
 	subtitle            string
-	entries             func(*registry.TLDPolicy) *[]E
+	// done is the message after an entry was added or changed.
+	done    string
+	entries func(*registry.TLDPolicy) *[]E
 	// blank returns what the form for a new entry starts with.
 	blank  func(*registry.TLD) E
 	fields func(*request, *registry.TLD, *E) ([]field, error)
@@ -156,7 +158,10 @@ func (s schedule[E]) plan(req *request, tld *registry.TLD, entries []E, entry *E
 	if err != nil || p.Button == "" {
 		return p, err
 	}
-	p.Button = button
+	p.Button, p.Done = button, s.done
+	if entry == nil {
+		p.Done = "The entry is removed."
+	}
 	for _, known := range policy.Warnings(tld) { // the TLD's page has those, and they are not about this change
 		p.Warnings = slices.DeleteFunc(p.Warnings, func(warning string) bool { return strings.Contains(warning, known) })
 	}

@@ -59,7 +59,7 @@ func describeSecondLevels(p *plan, old, next *registry.TLD, zones []*registry.TL
 	vital := ""
 	for _, level := range document.LevelsLeftBehind(old, next, zones, document.Reach{Vital: true}) {
 		if level.Misfit != nil {
-			p.Warnings = append(p.Warnings, "Warning: "+level.HasOld(level.Taken)+", and needs a change of its own: "+level.Misfit.Error()+".")
+			p.Warnings = append(p.Warnings, p.asMessages("Warning: "+level.HasOld(level.Taken)+", and needs a change of its own: "+level.Misfit.Error()+".")...)
 		} else if level.Next != nil {
 			moving = append(moving, string(level.Present.Name))
 			vital = level.VitalText()
@@ -67,17 +67,17 @@ func describeSecondLevels(p *plan, old, next *registry.TLD, zones []*registry.TL
 	}
 	for _, level := range document.LevelsLeftBehind(old, next, zones, document.Reach{Others: true}) {
 		if own := level.OwnText(); own != "" {
-			p.Notes = append(p.Notes, own+".")
+			p.Notes = append(p.Notes, p.asMessages(own+".")...)
 		}
 		if level.Misfit != nil {
-			p.Notes = append(p.Notes, level.HasOld(level.Taken)+", and needs a change of its own: "+level.Misfit.Error()+".")
+			p.Notes = append(p.Notes, p.asMessages(level.HasOld(level.Taken)+", and needs a change of its own: "+level.Misfit.Error()+".")...)
 		} else if level.Next != nil {
 			behind = append(behind, level.HasOld(level.Taken))
 		}
 	}
 	p.StartsUnticked = true
 	if len(moving) > 0 {
-		p.Notes = append(p.Notes, "The new "+vital+" also hold for "+strings.Join(moving, ", ")+".")
+		p.Notes = append(p.Notes, p.asMessages("The new "+vital+" also hold for "+strings.Join(moving, ", ")+".")...)
 		p.Rows = append(p.Rows, difference{
 			Key: keepServersKey, Subject: "Leave the second levels at the old " + vital, After: "No change of their " + vital + ", if ticked",
 		})
@@ -125,7 +125,8 @@ func (req *request) copyReservedNames(p *plan, level registry.DomainName, waits 
 	}
 	line := req.reasoned("reserved", "load", "--from-tld", string(level.Parent()), "--tld", string(level))
 	if waits {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("Warning: once %s is approved, it needs the reserved names of %s: %s", level, level.Parent(), line))
+		warning := fmt.Sprintf("Warning: once %s is approved, it needs the reserved names of %s: %s", level, level.Parent(), line)
+		p.Warnings = append(p.Warnings, p.asMessages(warning)...)
 		return nil
 	}
 	for _, class := range []registry.ReservedClass{registry.ClassBlocked, registry.ClassReserved} {

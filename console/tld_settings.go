@@ -170,7 +170,7 @@ func isAlwaysShown(key string) bool {
 
 func (p *policyPart) fields() (fields []field) {
 	for _, s := range p.Settings {
-		f := field{Name: s.Key, Label: s.Label, Hint: s.Comment, Value: s.Value}
+		f := field{Name: s.Key, Label: s.Label, Hint: s.Comment, IsMessage: true, Value: s.Value}
 		if s.Key == purgeTimeKey {
 			f.Label, f.Hint, f.Value = s.Label+
 				" (UTC)", "Enter a time of day such as 14:00. If it is empty, each name becomes available as soon as its periods end.", timeOfDay(s.Value)

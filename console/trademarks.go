@@ -34,7 +34,7 @@ func listClearinghouse(req *request) (*list, error) {
 	},
 		Columns: []column{{Name: "subject", Label: "Subject"}, {Name: "state", Label: "State"}, {Name: "details", Label: "Details"}}}
 	add := func(subject, class, state, details string) {
-		l.Rows = append(l.Rows, row{Cells: []cell{{Text: subject}, {Text: state, Class: class}, {Text: details}}})
+		l.Rows = append(l.Rows, row{Cells: []cell{{Text: subject}, {Text: state, Class: class, IsMessage: true}, {Text: details}}})
 	}
 	if len(status.GetAuthority()) == 0 {
 		add("CA", "soft", "Missing", "Signed marks are refused until an operator loads it.")

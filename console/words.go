@@ -15,7 +15,8 @@ import (
 
 // This file puts the program's messages into a clerk's words. Refusals, findings and remarks are
 // written once, for the command line and for EPP. The template "message" shows them without what
-// only those readers need. It is not for texts that users have written.
+// only those readers need. What users have written is never rewritten: a subtitle, hint, cell, note
+// or warning is shown as it is unless it is marked as a message, and a message keeps what it quotes.
 
 var (
 	citation  = regexp.MustCompile(` \((RFC|ISO) \d[^()]*\)`)
@@ -28,6 +29,8 @@ var (
 	commandWord  = regexp.MustCompile("^ ?('[^']*'|[^\\s;()\"`]+)")
 	// settingKey also has what marks a key as a place in a document: a line number, a quote or a value.
 	settingKey = regexp.MustCompile(`(\d: |")?\b([a-z]+\.)*[a-z]+(_[a-z]+)+\b( =)?`)
+	// quotation also has the word before it, if that is one with which a message brings in a command.
+	quotation = regexp.MustCompile(`(\b(?:[Rr]uns?|[Ss]ee|with) )?("(?:[^"\\]|\\.)*"|“[^”]*”)`)
 	// flagText has a flag's name, and the number or placeholder behind it.
 	flagText = regexp.MustCompile(`\B--([a-z][a-z-]*)(?:[ =](\d+|[A-Z]{2,})\b)?`)
 )
@@ -80,6 +83,7 @@ type plainMessage struct {
 
 // inPlainWords rewrites a message of the program. Times are given in the time zone.
 func (z timeZone) inPlainWords(text string) plainMessage {
+	text, quoted := hideQuoted(text)
 	text = standard.ReplaceAllString(citation.ReplaceAllString(text, ""), "the standard")
 	text = z.withReadableTimes(manual.ReplaceAllString(text, "the manual’s page “$1”"))
 	var m plainMessage
@@ -102,7 +106,28 @@ func (z timeZone) inPlainWords(text string) plainMessage {
 		m.Text, text = m.Text+strings.Replace(place, "with the page", "on the page", 1), after
 	}
 	m.addText(text)
+	m.Text = quoted.Replace(m.Text)
+	for i, line := range m.Lines {
+		m.Lines[i] = quoted.Replace(line)
+	}
 	return m
+}
+
+// hideQuoted replaces the values that a message quotes by marks, and returns what puts them back.
+// It leaves a command to which the message refers, and a value that is only a time.
+func hideQuoted(text string) (string, *strings.Replacer) {
+	var pairs []string
+	text = quotation.ReplaceAllStringFunc(text, func(found string) string {
+		parts := quotation.FindStringSubmatch(found)
+		lead, value := parts[1], parts[2]
+		if (lead != "" && strings.HasPrefix(value, `"cadastre `)) || timestamp.FindString(value) == value {
+			return found
+		}
+		mark := "\"\x00" + strconv.Itoa(len(pairs)) + "\x00\""
+		pairs = append(pairs, mark, value)
+		return lead + mark
+	})
+	return text, strings.NewReplacer(pairs...)
 }
 
 // withReadableTimes rewrites the times in a text that was made for the command line.
@@ -180,11 +205,12 @@ func (m *plainMessage) addText(text string) {
 // withLabels replaces each flag in a message by the label of the form's field, or of the choice,
 // that has the flag's name. It leaves a message alone from its first command on.
 func withLabels(text string, fields []field) string {
+	text, quoted := hideQuoted(text)
 	end := len(text)
 	if at := commandStart.FindStringIndex(text); at != nil {
 		end = at[0]
 	}
-	return flagText.ReplaceAllStringFunc(text[:end], func(flag string) string {
+	return quoted.Replace(flagText.ReplaceAllStringFunc(text[:end], func(flag string) string {
 		parts := flagText.FindStringSubmatch(flag)
 		label := labelOf(fields, parts[1])
 		if label == "" {
@@ -194,7 +220,7 @@ func withLabels(text string, fields []field) string {
 			return parts[2] + " under “" + label + "”"
 		}
 		return "“" + label + "”"
-	}) + text[end:]
+	}) + text[end:])
 }
 
 func labelOf(fields []field, name string) (label string) {
@@ -223,15 +249,22 @@ func (page *changePage) useLabels() {
 	}
 	for _, texts := range [][]string{page.Plan.Notes, page.Plan.Warnings} {
 		for i, text := range texts {
-			texts[i] = withLabels(text, fields)
+			if page.Plan.IsMessage(text) {
+				texts[i] = withLabels(text, fields)
+				page.Plan.asMessages(texts[i])
+			}
 		}
 	}
 }
 
-// ShowsMessage reports whether the cell's text is a message of the program, as every state is.
-func (c cell) ShowsMessage() bool {
-	return c.IsMessage || slices.Contains(strings.Fields(c.Class), "st")
+// asMessages marks texts for the plan's notes or warnings as messages of the program, and returns them.
+func (p *plan) asMessages(texts ...string) []string {
+	p.messages = append(p.messages, texts...)
+	return texts
 }
+
+// IsMessage reports whether a note or a warning is a message of the program.
+func (p *plan) IsMessage(text string) bool { return slices.Contains(p.messages, text) }
 
 // longText is the data for the template "long text". Rest is folded away behind Start.
 type longText struct{ Start, Rest string }

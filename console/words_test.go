@@ -36,6 +36,9 @@ func TestMessagesAreInAClerksWords(t *testing.T) {
 		{`policy:12: max_name_servers is wrong; write max_name_servers = 2.`, `policy:12: max_name_servers is wrong; write max_name_servers = 2.`},
 		{"xn--bcher-kva.example and a--b.example are taken.", "xn--bcher-kva.example and a--b.example are taken."},
 		{`It is taken ("cadastre shop").`, `It is taken ("cadastre shop").`},
+		{`The date "Want --now, RFC 12" is wrong (RFC 3339).`, `The date "Want --now, RFC 12" is wrong.`},
+		{`No such name ("a \" cadastre domain b (RFC 1)").`, `No such name ("a \" cadastre domain b (RFC 1)").`},
+		{"The case “docs/a.md --b” is closed; use --c.", "The case “docs/a.md --b” is closed; use the option below.", "--c"},
 		{"The name my-cadastre is taken.", "The name my-cadastre is taken."},
 	} {
 		if got := zone.inPlainWords(c[0]); got.Text != c[1] || !slices.Equal(got.Lines, c[2:]) {
@@ -49,6 +52,7 @@ func TestFlagsBecomeTheLabelsOfTheForm(t *testing.T) {
 	for text, want := range map[string]string{
 		"book it with --differs-from 12.":      "book it with 12 under “Other entry”.",
 		"to keep the contact, use --former":    "to keep the contact, use “Only former values”",
+		`not known ("--former")`:               `not known ("--former")`,
 		"use --now":                            "use --now",
 		"run: cadastre contact erase --former": "run: cadastre contact erase --former",
 	} {

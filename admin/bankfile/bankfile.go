@@ -108,6 +108,9 @@ type payment struct {
 	hasBalance bool
 }
 
+// FieldDateOrder is the field of the refusal of a table that needs Options.DateOrder.
+const FieldDateOrder = "date_order"
+
 // Read reads a whole file, or fails and returns no payments at all. Its error is a *registry.Error.
 func Read(content []byte, o Options) (*File, error) {
 	f := &File{Import: &fsmpb.BillingImport{AcceptedAccount: compact(o.Account)}}
@@ -119,7 +122,11 @@ func Read(content []byte, o Options) (*File, error) {
 		if isMT940(content) {
 			err = errors.New("the file is in the format MT940, which Cadastre does not read: ask the bank for the statement as camt.053 or CSV")
 		}
-		return nil, &registry.Error{Code: registry.CodeParameterSyntax, Field: "file", Reason: "nothing was booked: " + err.Error()}
+		refusal := &registry.Error{Code: registry.CodeParameterSyntax, Field: "file", Reason: "nothing was booked: " + err.Error()}
+		if errors.As(err, new(dateOrderError)) {
+			refusal.Field = FieldDateOrder
+		}
+		return nil, refusal
 	}
 	if f.pending > 0 {
 		f.note("Entries that the bank has not booked yet are left out: %d. A later statement will have them.", f.pending)

@@ -120,7 +120,7 @@ func parseDay(text, order string) (time.Time, error) {
 		}
 	}
 	if order == "" && strings.Count(date, "-") == 2 {
-		return time.Time{}, fmt.Errorf("the date %.40q could have the day or the month first: give the order of dates, dmy or mdy", text)
+		return time.Time{}, dateOrderError(fmt.Sprintf("the date %.40q could have the day or the month first: give the order of dates, dmy or mdy", text))
 	}
 	return time.Time{}, fmt.Errorf("%.40q is no date such as 2027-03-31 or 31.03.2027; delete rows that are no payments, such as sums", text)
 }
@@ -142,3 +142,8 @@ func parseStatus(word string) (bool, error) {
 		return false, fmt.Errorf("the status %.40q is not known: want booked or pending, or remove the row if it has moved no money", word)
 	}
 }
+
+// dateOrderError refuses a date that can be read only if the order of dates is given.
+type dateOrderError string
+
+func (e dateOrderError) Error() string { return string(e) }

@@ -194,3 +194,33 @@ func (v *View) IsRefundOwed(reference string) bool {
 	}
 	return false
 }
+
+// CustomersAsked returns the customers with an open payment request that is for the name, or that
+// went to an applicant whose name, address or e-mail address passes the filter. An applicant has no
+// contact before paying, so no search of contacts finds them. The caller must record the look, as
+// after Who.Matches.
+func (v *View) CustomersAsked(name registry.DomainName, filter func(texts ...string) bool) (numbers []uint64) {
+	if !v.seesAllTLDs() {
+		return nil
+	}
+	isApplicant := func(p *registry.PaymentRequest) bool {
+		if p.Contact != "" || !v.seesNames() {
+			return false
+		}
+		a, found := v.tx.PortalRequest(p.Application)
+		if !found || a.Holder == nil {
+			return false
+		}
+		postal := a.Holder.Postal
+		return filter(append([]string{a.Address, postal.Name, postal.Organization, postal.City, postal.PostalCode}, postal.Street...)...)
+	}
+	v.tx.PaymentRequestsAfter(store.OpenRequests, "", func(_ string, p *registry.PaymentRequest) bool {
+		hasName := slices.ContainsFunc(p.Items, func(i registry.PaymentItem) bool { return name != "" && i.Name == name })
+		if p.CustomerNumber != 0 && (hasName || isApplicant(p)) {
+			numbers = append(numbers, p.CustomerNumber)
+		}
+		return v.viewer.ctx.Err() == nil
+	})
+	slices.Sort(numbers)
+	return slices.Compact(numbers)
+}
