@@ -11,7 +11,7 @@ func TestPreviewKnowsOfACasesHold(t *testing.T) {
 	c.get(hold).has("Taken out of the DNS No Yes")
 	s.run(t, "case", "open", "AB-twice", "--type", "abuse", "--name", "held-twice.example", "--reason", "report")
 	s.run(t, "case", "act", "AB-twice", "hold", "--yes", "--reason", "confirmed")
-	c.get(hold).has("Yes, by a case or the registry lock", "stays when the case closes").lacks("stop working")
+	c.get(hold).has("Yes, by a case or the registry lock", "it stays out when the case closes").lacks("stop working")
 	s.run(t, "case", "close", "AB-twice", "--reason", "done")
 }
 

@@ -147,7 +147,7 @@ func testLabelPages(t *testing.T, s *site) {
 	c.get("/tlds/example/premium/load").submit(showChanges, "file", c.get("/tlds/example/premium.csv").Body).has("0 new, 0 changed, 4 unchanged")
 	c.get("/tlds/example/premium?q=Gold.example").lacks("golf").submit("Take off", "key", "gold").has("Usual: 10.00").submit("Take 1 name", "reason", "third").lacks("gold")
 
-	c.get("/tlds/example/reserved/load").submit(showChanges, "lines", "meadow\nwww\n"+numberedLabels("r", 2100)).submit("Put 2,102 names", "reason", "many").has("meadow The list registrar-a Reserved nic The policy")
+	c.get("/tlds/example/reserved/load").submit(showChanges, "lines", "meadow\nwww\n"+numberedLabels("r", 2100)).submit("Put 2,102 names", "reason", "many").has("meadow The list Registrar registrar-a Reserved nic The policy")
 	c.get("/tlds/example/reserved/load").submit(showChanges, "lines", "r0*", "class", "blocked").has("--class blocked").submit("Put 1 name", "reason", "rude")
 	c.get("/tlds/example/reserved?q=r0*").has("r0* The list A pattern Blocked").submit("Take off", "key", "r0*").has("Blocked Open to all").submit("Take 1 name", "reason", "fine")
 	c.get("/tlds/example/change?part=Rules+for+labels").submit(showChanges, "min_label_length", "60").has("not meet “", "min_label_length")

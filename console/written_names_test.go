@@ -1,12 +1,14 @@
 package console_test
 
 import (
+	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -61,7 +63,16 @@ func TestStoryNamesAsPeopleWriteThem(t *testing.T) {
 		}
 	}
 
-	for _, forScripts := range []string{find("/domains.csv", "mü").Body, s.run(t, "domain", "list", "--tld", "köln")} {
+	download, err := csv.NewReader(strings.NewReader(find("/domains.csv", "mü").Body)).ReadAll()
+	must(t, err)
+	written, otherColumns := slices.Index(download[0], "written_name"), ""
+	for _, row := range download {
+		if row[0] == miller && row[written] != "müller.köln" {
+			t.Errorf("the download writes %s as %q", miller, row[written])
+		}
+		otherColumns += strings.Join(slices.Delete(row, written, written+1), ",") + "\n"
+	}
+	for _, forScripts := range []string{otherColumns, s.run(t, "domain", "list", "--tld", "köln")} {
 		if !strings.Contains(forScripts, "\n"+miller) || strings.Contains(forScripts, "ü") {
 			t.Errorf("scripts should get only the ASCII form: %s", forScripts)
 		}
