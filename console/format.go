@@ -15,7 +15,7 @@ import (
 func templateFunctions(tz timeZone) template.FuncMap {
 	return template.FuncMap{
 		"day": tz.day, "minute": tz.minute, "time": tz.format, "zone": tz.name, "iso": formatISO,
-		"join": strings.Join, "query": withQuery,
+		"join": strings.Join, "query": withQuery, "amount": formatAmount,
 		"plain": tz.inPlainWords, "long": foldLong,
 		"names":   listing.WithWrittenNames,
 		"refusal": listing.RefusalWithWrittenNames,
