@@ -76,7 +76,7 @@ func testUndoingRoles(t *testing.T, s *site) {
 	manager.get("/audit?q=bill+").follow("Undo it").submit("Remove bill")
 	manager.get("/people").lacks("bill ")
 	for _, c := range []*client{operator, manager} {
-		c.get("/audit?q=removed").follow("Add again").submit("Show").has("bill works for registrar-a", "billing", "bill cannot log in without")
+		c.get("/audit?q=removed").follow("Add again").submit("Show").has("bill works for registrar-a", "billing", "bill will have no way to log in")
 	}
 }
 

@@ -28,7 +28,7 @@ func TestStoryListsAndTheRegistrarsPart(t *testing.T) {
 
 func testOwnApplications(t *testing.T, s *site) {
 	tech := s.as(t, "tech-a")
-	tech.get("/launch").has("shop.test registrar-a landrush").lacks("registrar-b", "Validate")
+	tech.get("/launch").has("shop.test Registrar registrar-a landrush").lacks("registrar-b", "Validate")
 	tech.get("/launch/shop.test").is(http.StatusForbidden)
 	s.as(t, "billing-a").get("/launch").is(http.StatusForbidden)
 }

@@ -61,7 +61,7 @@ func TestStoryPortalTakesPastedValues(t *testing.T) {
 	p.pastesServersAndRecords(t)
 	requests, err := os.ReadFile(proxy.AccessLog)
 	must(t, err)
-	wantMatch(t, string(requests), `(?s)POST /apply 200.*POST /enter 303.*POST /names/bakery\.example/dnssec 303`)
+	wantMatch(t, string(requests), `(?s)POST /apply 303.*POST /enter 303.*POST /names/bakery\.example/dnssec 303`)
 	p.run(t, "check")
 }
 
