@@ -168,12 +168,14 @@ func (p *nationalStory) getsName() {
 	p.enter("q", "хляб")
 	p.reads("search", "хляб.бг "+bg("Available"))
 	p.click(bg("Apply"))
-	for name, value := range map[string]string{"person": "Пекарна", "street": "Липа 3", "city": "София", "voice": "+359 2 1234567", "email": "1@поща.тест"} {
+	for name, value := range map[string]string{"person": "Пекарна", "street": "Липа 3", "voice": "+359 2 1234567", "email": "1@поща.тест"} {
 		p.fill(name, value)
 	}
-	p.enter("country", "DE")
+	p.fill("country", "DE")
+	p.enter("city", "София")
 	p.reads("refused", bg("must be in: България"))
-	p.enter("country", "BG")
+	p.fill("country", "BG")
+	p.enter("city", "София")
 	p.reads("applied")
 	p.open(p.readsMail(bg("Somebody has applied")))
 	p.reads("confirm", "България", "1@поща.тест")
