@@ -210,6 +210,7 @@ func (p *nationalStory) managesName() {
 		}
 	}
 	p.open("/report")
+	p.fill("category", "phishing")
 	p.fill("details", "Измама.")
 	p.reads("report")
 	p.enter("name", "хляб.бг")
