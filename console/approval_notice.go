@@ -71,6 +71,16 @@ func (req *request) isAbout(address string) bool {
 	return strings.HasPrefix(strings.ToLower(path), strings.ToLower(page.Path)+"/") || strings.HasPrefix(path, "/"+kind+"/"+idn.DisplayText(key)+"/")
 }
 
+// isAboutNameOfPlan reports whether body starts a plan that has the domain whose page or form is requested.
+func (req *request) isAboutNameOfPlan(v *visible.View, body proto.Message) bool {
+	start, isPlan := body.(*fsmpb.PlanStart)
+	if !isPlan || !strings.HasPrefix(req.r.URL.Path, "/domains/") {
+		return false
+	}
+	name, err := registry.ParseTypedName(strings.Split(req.r.URL.Path, "/")[2])
+	return err == nil && name.Parent() != "" && v.PlanHasDomain(start.GetPlan(), name)
+}
+
 // proposalNotices names the proposals that wait for the object of the page, so that nobody proposes
 // the same again or makes them void unawares. A record tells of a manual review by itself.
 func (req *request) proposalNotices(v *visible.View) (notices []phrase) {
@@ -83,7 +93,8 @@ func (req *request) proposalNotices(v *visible.View) (notices []phrase) {
 			continue
 		}
 		verb, body := p.Outline()
-		if !req.isAbout(objectOfProposal(p.Proposal, verb, body).URL) || v.IsOutdated(p) {
+		isAbout := req.isAbout(objectOfProposal(p.Proposal, verb, body).URL) || req.isAboutNameOfPlan(v, body)
+		if !isAbout || v.IsOutdated(p) {
 			continue
 		}
 		if len(notices) == maxProposalNotices {

@@ -104,7 +104,7 @@ func (p *proposalView) describeEffects(tz timeZone, tx *store.ReadTx, v *visible
 // readWholeProposal is readProposal with the rows that take further calls.
 func (req *request) readWholeProposal() (*proposalView, error) {
 	p, err := req.readProposal()
-	if start, isPlan := p.body.(*fsmpb.PlanStart); err == nil && isPlan && p.waits {
+	if start, isPlan := p.body.(*fsmpb.PlanStart); err == nil && isPlan {
 		p.addPlanRows(req, start)
 	}
 	return p, err

@@ -50,14 +50,24 @@ func effectCells(d difference) []cell {
 	return []cell{{Text: d.Subject}, valueCell(d.Before), valueCell(d.After)}
 }
 
-// addPlanRows adds the first objects of a waiting plan, as its preview has them. A viewer whose
-// roles do not allow that preview finds the objects on the plan's page.
+// addPlanRows adds the first objects of a plan: while it waits as its preview has them, and afterwards
+// with its action. A viewer whose roles do not allow that preview finds the objects on the plan's page.
 func (p *proposalView) addPlanRows(req *request, start *fsmpb.PlanStart) {
 	stored, err := req.admin.Plans(req.ctx, &clusterpb.PlansRequest{Plan: start.GetPlan(), Limit: maxBulkNames})
 	if err != nil {
 		return
 	}
 	rows := stored.GetRows()
+	if stored.GetNext() != 0 {
+		p.counts = "These are the first objects. The plan's page has all."
+	}
+	if !p.waits {
+		action := upperFirst(req.zone.withReadableTimes(plans.ActionText(start.GetAction())))
+		for _, r := range rows {
+			p.effects = append(p.effects, difference{Subject: r.GetItem().GetName(), After: action})
+		}
+		return
+	}
 	if start.GetAction().GetUndo() == nil { // the plan keeps only the names, and an undo also its changes
 		var names []string
 		for _, r := range rows {
@@ -74,8 +84,5 @@ func (p *proposalView) addPlanRows(req *request, start *fsmpb.PlanStart) {
 	}
 	if final := plans.FinalDeletionsText(rows); final != "" {
 		p.warnings = append(p.warnings, final)
-	}
-	if stored.GetNext() != 0 {
-		p.counts = "These are the first objects. The plan's page has all."
 	}
 }

@@ -85,7 +85,7 @@ func TestStorySecondPersonSeesWhichAccountChanges(t *testing.T) {
 		holdsAll(t, fmt.Sprint(err), "second person")
 	}
 	for number, want := range map[string]string{
-		"1": "Bank accounts 1 Currency: EUR; IBAN: NL91ABNA0417164300 Currency: EUR; IBAN: DE89370400440532013000", "2": "Party: name Old Name New Name",
+		"1": "Bank accounts 1 Currency: EUR; IBAN: NL91ABNA0417164300 Currency: EUR; IBAN: DE89370400440532013000", "2": "Billing details: Name Old Name New Name",
 	} {
 		if rows := changeRows(s.as(t, "finance").get("/approvals/" + number)); !slices.Equal(rows, []string{want}) {
 			t.Errorf("proposal %s has the rows %q, want only %q", number, rows, want)

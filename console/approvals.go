@@ -152,6 +152,9 @@ func proposalTitle(method, verb string, body proto.Message) string {
 	if start, _ := body.(*fsmpb.PlanStart); start.GetAction().GetUndo() != nil {
 		return undoTitle(start.GetAction())
 	}
+	if start, _ := body.(*fsmpb.PlanStart); addsHold(start.GetAction().GetDomainServerUpdate()) {
+		return "Take the names of " + subjectIn(body) + " out of the DNS"
+	}
 	if addsHold(body) {
 		return "Take " + subjectIn(body) + " out of the DNS"
 	}

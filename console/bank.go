@@ -82,7 +82,7 @@ func paymentRow(tx *store.ReadTx, p *invoice.BankPayment, mayDecide bool) row {
 		{Text: p.Payer}, {Text: p.Text}, {Text: p.Reference, Class: "m"}, {},
 	}}
 	if mayDecide {
-		r.Cells[len(r.Cells)-1].Links = paymentActions(p)
+		r.Cells[len(r.Cells)-1].Links = paymentActions(tx, p)
 	}
 	if mayDecide && p.State != string(store.BankBooked) {
 		r.Key = key
@@ -91,7 +91,7 @@ func paymentRow(tx *store.ReadTx, p *invoice.BankPayment, mayDecide bool) row {
 }
 
 // paymentActions returns what can be done with a payment, the likeliest first.
-func paymentActions(p *invoice.BankPayment) (links []link) {
+func paymentActions(tx *store.ReadTx, p *invoice.BankPayment) (links []link) {
 	key := fmt.Sprint(p.Number)
 	add := func(text, path string, pairs ...string) {
 		links = append(links, link{Text: text, URL: withQuery(path, append(pairs, "key", key)...)})
@@ -104,7 +104,11 @@ func paymentActions(p *invoice.BankPayment) (links []link) {
 	case len(p.Proposed) > 0 || p.Row != 0:
 		add("Divide", "/billing/divide")
 	default:
-		switch {
+		switch offers := offersOf(tx, registry.DomainName(p.Name)); {
+		case len(offers) > 1: // the name does not say which is paid
+			for _, offer := range offers {
+				add("Assign to "+offer.Reference, "/billing/assign", "request", offer.Reference, "preview", "1")
+			}
 		case p.Name != "":
 			add("Assign to "+displayOrderName(p.Name), "/billing/assign", "request", to, "preview", "1")
 		case to != "": // nothing is left to fill in
@@ -121,6 +125,17 @@ func paymentActions(p *invoice.BankPayment) (links []link) {
 		add("Take back", "/billing/unassign")
 	}
 	return links
+}
+
+// maxOfferLinks is how many payment requests for one name a row offers. The form takes any other.
+const maxOfferLinks = 5
+
+// offersOf returns the payment requests that offer a name, unless it is registered.
+func offersOf(tx *store.ReadTx, name registry.DomainName) []*registry.PaymentRequest {
+	if _, isRegistered := tx.Domain(name); isRegistered || name == "" {
+		return nil
+	}
+	return tx.PaymentRequests(store.RequestsForNew(name), maxOfferLinks)
 }
 
 // onlySuggestion returns the payment request that a mistyped reference is close to, or "" unless

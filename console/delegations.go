@@ -159,7 +159,8 @@ func (req *request) delegationToTest() (*clusterpb.TestDelegationRequest, error)
 		return nil, invalid("name", err.Error())
 	}
 	asked := &clusterpb.TestDelegationRequest{Name: string(name), Unsigned: strings.EqualFold(req.value("ds"), "none")}
-	if asked.Servers, err = diagnose.ParseServers(typed.Words(req.value("ns"))); err != nil || asked.GetUnsigned() {
+	servers := strings.Fields(strings.NewReplacer(",", " ", ";", " ").Replace(typed.Text(req.value("ns")))) // a slash begins an IP address here
+	if asked.Servers, err = diagnose.ParseServers(servers); err != nil || asked.GetUnsigned() {
 		return asked, err
 	}
 	if req.value("ds") == "" {

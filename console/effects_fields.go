@@ -37,6 +37,32 @@ func fieldLabel(f protoreflect.FieldDescriptor) string {
 	return strings.TrimSpace(strings.Join(words, " "))
 }
 
+// billingLabels are the labels of the forms for billing settings and details, where they differ from the names of the fields.
+var billingLabels = map[protoreflect.Name]string{
+	"terms_days": "Days to pay", "buyer_reference": "Buyer's reference", "tax_changes": "Changes of tax", "number_prefix": "Prefix of the numbers",
+	"close_on_day": "Close automatically on day", "no_invoices": "Invoices are issued elsewhere", "language": "Language of invoices",
+	"count_tax_from": "Count tax against credit from", "tax_currency": "Currency of the tax",
+}
+
+// fieldSubject returns the subject of a field's row. above is that of the message around it, if any.
+func fieldSubject(above string, f protoreflect.FieldDescriptor) string {
+	label := fieldLabel(f)
+	switch message := f.ContainingMessage(); {
+	case message.Name() == "BillingSettings" || message.Name() == "BillingDetails":
+		return cmp.Or(billingLabels[f.Name()], upperFirst(label))
+	case message.Name() == "BillingTax":
+		return "Tax " + label
+	case above == "" || above == "Seller":
+		return upperFirst(label)
+	case message.Name() == "BillingParty": // the registrar has a name and an address of its own too
+		return "Billing details: " + upperFirst(label)
+	case message.Fields().Len() == 1: // the message only wraps this field
+		return above
+	default:
+		return above + ": " + label
+	}
+}
+
 // fieldWriter writes the values of fields. currency is that of the amounts, unless a message names its own.
 type fieldWriter struct {
 	zone     timeZone
@@ -82,14 +108,7 @@ func (w fieldWriter) rows(above string, message protoreflect.Message) (rows []di
 		if !message.Has(f) || slices.Contains(bookkeepingFields, f.Name()) {
 			continue
 		}
-		subject := upperFirst(fieldLabel(f))
-		if above != "" {
-			subject = above + ": " + fieldLabel(f)
-		}
-		if above != "" && fields.Len() == 1 { // the message only wraps this field
-			subject = above
-		}
-		rows = append(rows, w.rowsOfField(subject, f, message.Get(f))...)
+		rows = append(rows, w.rowsOfField(fieldSubject(above, f), f, message.Get(f))...)
 	}
 	return rows
 }

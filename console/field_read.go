@@ -224,7 +224,13 @@ func readServers(text string) (reading, error) {
 	for _, s := range servers {
 		lines = append(lines, orders.Server(s.Name, s.Addresses))
 	}
-	return reading{value: strings.Join(lines, "\n")}, err
+	r := reading{value: strings.Join(lines, "\n")}
+	for _, word := range typed.Words(text) {
+		if name, notName := typed.Name(word); notName == nil {
+			r.notes = append(r.notes, nameReading(word, name).notes...)
+		}
+	}
+	return r, err
 }
 
 // amount returns the entry of a fieldAmount, zero if it is empty.

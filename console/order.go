@@ -12,6 +12,7 @@ import (
 	"cadastre/query/listing"
 	"cadastre/query/typed"
 	"cadastre/registry"
+	"cadastre/registry/idn"
 	"cadastre/registry/money"
 	"cadastre/store"
 )
@@ -259,8 +260,12 @@ func (o *ordering) nameFields() []field {
 	case o.kind == registry.KindHost:
 		return []field{{Name: "name", Label: "Host name", Kind: fieldHost, Required: true, Mono: true}}
 	default:
+		hint := "With line ends, commas or spaces between them."
+		if o.fee == eppxml.FeeTransfer {
+			hint = "One on each line: name, code."
+		}
 		return []field{
-			{Name: "name", Label: "Names", Hint: "With line ends, commas or spaces between them.", Kind: fieldLines},
+			{Name: "name", Label: "Names", Hint: hint, Kind: fieldLines},
 			{Name: "file", Label: "Or a file", Hint: "Names, or CSV with a column “name”; up to " + formatCount(maxOrderNames) + ".", Kind: fieldFile},
 			encodingField(),
 		}
@@ -335,6 +340,15 @@ func (o *ordering) parseNames() ([]listing.NamedDomain, error) {
 	names, notes, err := read(in, from, maxOrderNames)
 	if err != nil {
 		return nil, invalid("name", err.Error())
+	}
+	for _, d := range names {
+		if d.AuthInfo == "" {
+			continue
+		}
+		code, _ := typed.Name(d.AuthInfo) // no domain has the empty name
+		if _, isName := o.tx.Domain(code); isName {
+			return nil, invalid("name", "What follows "+idn.Display(string(d.Name))+" is a registered name, and no code. Write one on each line: name, code")
+		}
 	}
 	names, readings := registrableNames(core.TLDCurrencies(o.tx), names, input)
 	o.listNotes = append(notes, readings...)

@@ -51,3 +51,25 @@ func TestStoryClerkSellsNames(t *testing.T) {
 	clerk.get("/billing/requests").has("walk-in.example", "first.example")
 	s.run(t, "check")
 }
+
+func TestStoryPaymentForANameThatTwoRequestsOffer(t *testing.T) {
+	t.Parallel()
+	s := houseSite(t)
+	s.billCustomers(t)
+	var references []string
+	for _, email := range []string{"juerg@mail.invalid", "work@mail.invalid"} {
+		sent := s.as(t, "support").get("/do").submit("Check the name", "name", "twice.example").
+			submit(showChanges, "person", "Jürg Müller", "city", "Bern", "cc", "ch", "email", email).submit("Send 1 payment request")
+		references = append(references, regexp.MustCompile(`RF\d{18}`).FindString(sent.Body))
+	}
+	today := regexp.MustCompile(`\d{4}-\d\d-\d\d`).FindString(s.run(t, "clock", "get"))
+	statement := fmt.Sprintf(camtPayment, today, "24.20", "")
+	statement = strings.Replace(statement, "<Strd><CdtrRefInf><Ref></Ref></CdtrRefInf></Strd>", "<Ustrd>twice.example</Ustrd>", 1)
+	s.run(t, "billing", "import", fileWith(t, "statement.xml", statement))
+	bookkeeper := s.as(t, "operator")
+	bookkeeper.get("/billing/payments").has("twice.example").lacks("Assign to") // either customer may have paid
+	bookkeeper.get("/billing/customer?number=1").follow("Join with another customer").
+		submit(showChanges, "from", "2", "reason", "the same person").submit("Join them")
+	bookkeeper.get("/billing/payments").has("Assign to " + references[0]).lacks("Assign to twice.example").
+		follow("Assign to " + references[1]).submit("Assign 1 payment")
+}

@@ -52,3 +52,17 @@ func TestStoryNamesAreLockedAtLevel6(t *testing.T) {
 	c.get("/domains").submit("Lock", "key", "meadow.example").submit("Lock 1 name", "reason", "order").has("Locked 1 of 1 name")
 	c.get("/plans").has("There is no plan")
 }
+
+func TestStoryProposalForAListIsShownWithItsNames(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, 1)
+	s.delegate(t, "many-1.example", "many-2.example", "many-3.example")
+	s.askSecondFor(t, "'hold'")
+	s.as(t, "support").get("/domains/hold").submit(showChanges, "names", "many-1.example, many-2.example").submit("Take", "reason", "phishing")
+	second := s.as(t, "operator")
+	second.get("/domains/many-2.example").has("Proposal 1 waits for a second person: Take the names of plan 1 out of the DNS")
+	second.get("/domains/many-3.example").lacks("Proposal 1")
+	second.get("/approvals/1/approve").submit("Approve", "reason", "seen")
+	second.get("/approvals/1").has("Approved by", "many-1.example", "many-2.example")
+	second.get("/domains/many-2.example").lacks("waits for a second person")
+}

@@ -17,6 +17,17 @@ func TestFormsReadWhatPeopleType(t *testing.T) {
 	s.as(t, "manager-a").order("host/create", "name", "www.meadow.example", "addresses", "185.12.4.77").has("Create www.meadow.example")
 }
 
+func TestFormsLoseNoName(t *testing.T) {
+	s := sample(t)
+	s.as(t, "support").get("/domains/hold").submit(showChanges, "names", "https://a.example/go?to=x,meadow.example").is(422).has("several names")
+	manager := s.as(t, "manager-a")
+	update := manager.get("/do/domain/update?name=meadow.example")
+	update.submit(showChanges, "ns", "ns1.a.invalid/ns2.a.invalid\nns3.a.invalid").refusesAt("ns").has("several names")
+	update.submit(showChanges, "ns", "https://ns1.a.invalid/\nns2.a.invalid").has("is read as ns1.a.invalid")
+	manager.get("/do/domain/transfer").has("One on each line: name, code").
+		submit(showChanges, "name", "a.example, meadow.example").has("a registered name, and no code")
+}
+
 func TestStoryDayIsPickedFromACalendar(t *testing.T) {
 	t.Parallel()
 	b := newSite(t, 1).browser(t, "finance")

@@ -114,7 +114,7 @@ func (m *importer) preparePhones(r *record, numbers ...*string) {
 		whole, doubt := m.wholePhone(r, *number)
 		written, err := registry.ParsePhoneNumber(whole)
 		if err != nil {
-			if written, err = m.phones.Read(*number, r.country(m.defaults)); err == nil {
+			if written, err = m.phones.ReadImported(*number, r.country(m.defaults)); err == nil {
 				m.note(r, "its number %.*q becomes %s", maxQuotedChars, *number, written)
 			}
 		}

@@ -106,3 +106,9 @@ func TestFindingsSayWhatToTranslate(t *testing.T) {
 		}
 	}
 }
+
+func TestNumberThatMayBeForeignIsReported(t *testing.T) {
+	w := newWorld(t, date("2027-03-01"))
+	source := contactTable(t, "id,sponsor,email,name,city,country_code,voice\nc-one,acme,a@b.test,Jo,Roma,IT,31612345678\n")
+	want(t, "map[phone:1]", w.take(source, migration.Options{}, `without the number "31612345678"`).Losses)
+}

@@ -26,7 +26,12 @@ type NamedDomain struct {
 // the user. Errors and notes begin with file.
 func ReadNames(in io.Reader, file string, limit int) ([]NamedDomain, []string, error) {
 	column := rowfile.Column{Name: "expiresat", IsOptional: true}
-	return readNames(in, file, limit, column, func(d *NamedDomain, text string) error {
+	content, err := io.ReadAll(in)
+	if err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", file, err)
+	}
+	list := newNameList(file, limit)
+	notes, err := list.readTable(bytes.NewReader(content), column, func(d *NamedDomain, text string) error {
 		at, ok := timetext.ParseCell(text, time.UTC)
 		if !ok {
 			return &typed.Error{Text: text, Reason: "is neither a name nor a day of expiry, such as 2027-01-31"}
@@ -34,41 +39,29 @@ func ReadNames(in io.Reader, file string, limit int) ([]NamedDomain, []string, e
 		d.ExpiresAt = at
 		return nil
 	})
+	if err != nil && !list.hasColumns && hasNamesInOneLine(string(content)) {
+		list = newNameList(file, limit)
+		err = list.readWords(string(content))
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	return list.result(notes)
 }
 
-// ReadTransfers reads names as ReadNames does, but each name may have its authorisation information beside it.
+// ReadTransfers reads a name from each line, which may have its authorisation information beside it. A code can
+// look like a name, so a line never has two names.
 func ReadTransfers(in io.Reader, file string, limit int) ([]NamedDomain, []string, error) {
 	column := rowfile.Column{Name: "auth", Others: []string{"authinfo", "authcode", "code", "transfercode"}, IsOptional: true}
-	return readNames(in, file, limit, column, func(d *NamedDomain, text string) error {
+	list := newNameList(file, limit)
+	notes, err := list.readTable(in, column, func(d *NamedDomain, text string) error {
 		d.AuthInfo = text
 		return nil
 	})
-}
-
-// readNames reads a table of names with a second column, or else names with commas or spaces between
-// them. It calls take for each cell of the second column that is not empty.
-func readNames(
-	in io.Reader, file string, limit int, second rowfile.Column, take func(*NamedDomain, string) error,
-) ([]NamedDomain, []string, error) {
-	content, err := io.ReadAll(in)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", file, err)
-	}
-	list := &nameList{file: file, limit: limit, places: map[registry.DomainName]int{}}
-	notes, err := list.readTable(bytes.NewReader(content), second, take)
-	if err != nil && !list.hasColumns && hasNamesInOneLine(string(content)) {
-		list = &nameList{file: file, limit: limit, places: map[registry.DomainName]int{}}
-		err = list.readWords(string(content))
-	}
-	switch {
-	case err != nil:
 		return nil, nil, err
-	case len(list.names) == 0:
-		return nil, nil, fmt.Errorf("%s names no domain", file)
-	case list.repeats > 0:
-		notes = append(notes, fmt.Sprintf("%s: a name that is repeated counts once, so %d are left of %d.", file, len(list.names), len(list.names)+list.repeats))
 	}
-	return list.names, notes, nil
+	return list.result(notes)
 }
 
 // nameList collects the names of a file, each once.
@@ -81,6 +74,21 @@ type nameList struct {
 	places map[registry.DomainName]int
 	// hasColumns is set once a row had a value in its second column, which must never be taken for a name.
 	hasColumns bool
+}
+
+func newNameList(file string, limit int) *nameList {
+	return &nameList{file: file, limit: limit, places: map[registry.DomainName]int{}}
+}
+
+// result returns the names, and adds a note about repeats.
+func (l *nameList) result(notes []string) ([]NamedDomain, []string, error) {
+	switch {
+	case len(l.names) == 0:
+		return nil, nil, fmt.Errorf("%s names no domain", l.file)
+	case l.repeats > 0:
+		notes = append(notes, fmt.Sprintf("%s: a name that is repeated counts once, so %d are left of %d.", l.file, len(l.names), len(l.names)+l.repeats))
+	}
+	return l.names, notes, nil
 }
 
 func (l *nameList) add(d NamedDomain, line int) error {
@@ -100,6 +108,7 @@ func (l *nameList) add(d NamedDomain, line int) error {
 	return nil
 }
 
+// readTable reads a table of names, and calls take for each cell of its second column that is not empty.
 func (l *nameList) readTable(in io.Reader, second rowfile.Column, take func(*NamedDomain, string) error) (notes []string, err error) {
 	rows, err := rowfile.NewReader(in, []rowfile.Column{{Name: "name", Others: []string{"domain", "domainname"}}, second})
 	if err != nil {
@@ -114,7 +123,7 @@ func (l *nameList) readTable(in io.Reader, second rowfile.Column, take func(*Nam
 			return nil, fmt.Errorf("%s: %w", l.file, err)
 		}
 		var d NamedDomain
-		d.Name, err = typed.Name(row[0])
+		d.Name, err = typed.ListedName(row[0])
 		if err == nil && row[1] != "" {
 			err = take(&d, row[1])
 			l.hasColumns = l.hasColumns || err == nil
@@ -139,20 +148,23 @@ func wordsOf(line string) []string {
 // wholeName reads a name that nothing else in a row can be mistaken for: it has a dot, and does not
 // end with a number.
 func wholeName(word string) (registry.DomainName, error) {
-	name, err := typed.Name(word)
+	name, err := typed.ListedName(word)
 	if err == nil && registry.CheckHostName("name", name) != nil {
 		return "", &typed.Error{Text: word, Reason: "is no whole domain name, such as shop.example"}
 	}
 	return name, err
 }
 
-// hasNamesInOneLine reports whether a line begins with two names, as no row of a table does.
+// hasNamesInOneLine reports whether a line begins, or may begin, with two names, as no row of a table does.
 func hasNamesInOneLine(text string) bool {
 	for line := range strings.Lines(text) {
-		if words := wordsOf(line); len(words) > 1 {
-			_, notFirst := wholeName(words[0])
-			if _, notSecond := wholeName(words[1]); notFirst == nil && notSecond == nil {
+		for i, word := range wordsOf(line) {
+			_, err := wholeName(word)
+			if typed.IsAmbiguous(err) || (err == nil && i == 1) {
 				return true
+			}
+			if err != nil {
+				break
 			}
 		}
 	}

@@ -46,6 +46,28 @@ func Amount(text, code string) (money.Amount, error) {
 	return money.Of(minor), nil
 }
 
+// currencyCode matches what may be the code of a currency, also of one that is newer than the library's list.
+var currencyCode = regexp.MustCompile(`[A-Z]{3}`)
+
+// CheckAmount refuses a text that is an amount in no currency. The refusal is that for the likely
+// currency, which may be "".
+func CheckAmount(text, likely string) error {
+	_, refusal := Amount(text, likely)
+	if refusal == nil {
+		return nil
+	}
+	codes := currencyCode.FindAllString(strings.ToUpper(plain(text)), -1)
+	for known := currency.Query(currency.Historical, currency.NonTender); known.Next(); {
+		codes = append(codes, known.Unit().String())
+	}
+	for _, code := range codes {
+		if _, err := Amount(text, code); err == nil {
+			return nil
+		}
+	}
+	return refusal
+}
+
 // shortDecimal cuts a number with three decimals to those of the unit.
 func shortDecimal(number string, unit registry.Unit) string {
 	return number[:len(number)-registry.Thousandths.Decimals()+unit.Decimals()]

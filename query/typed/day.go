@@ -15,10 +15,15 @@ const DayLayout = "2 Jan 2006"
 // yearLast matches a day in numbers that does not say whether the day or the month comes first.
 var yearLast = regexp.MustCompile(`^(\d\d?) ?[./-] ?(\d\d?) ?[./-] ?(\d{4})$`)
 
+// sept matches the one common abbreviation of a month that has four letters.
+var sept = regexp.MustCompile(`(?i)\bsept\b\.?`)
+
+func plainDate(text string) string { return sept.ReplaceAllString(plain(text), "Sep") }
+
 // Day reads a day, and returns its first instant in UTC. A day in numbers with the year last is read
 // only if it can be but one day, since countries differ in whether the month comes first.
 func Day(text string) (time.Time, error) {
-	written := plain(text)
+	written := plainDate(text)
 	for _, layout := range []string{
 		"2006-1-2", "2006/1/2", "2006.1.2", "20060102", DayLayout, "2 January 2006", "2. Jan 2006", "2. January 2006", "2-Jan-2006",
 		"Jan 2, 2006", "January 2, 2006", "Jan 2 2006", "January 2 2006",
@@ -113,7 +118,7 @@ func Instant(text string) (time.Time, error) {
 // Month reads a month with its year.
 func Month(text string) (registry.Month, error) {
 	for _, layout := range []string{"2006-1", "2006/1", "1/2006", "1.2006", "1-2006", "Jan 2006", "January 2006"} {
-		if at, err := time.Parse(layout, plain(text)); err == nil && at.Unix() >= 0 {
+		if at, err := time.Parse(layout, plainDate(text)); err == nil && at.Unix() >= 0 {
 			return registry.MonthOf(at), nil
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
-	"unicode"
 
 	"cadastre/registry"
 	"cadastre/registry/idn"
@@ -49,6 +48,56 @@ func Name(text string) (registry.DomainName, error) {
 	}
 }
 
+// innerDot matches a dot within a name or an IP address.
+var innerDot = regexp.MustCompile(`[\pL\pM\pN][.。．｡][\pL\pN]`)
+
+// besideHost returns what Name leaves out of a web address after its scheme, such as its path. A port
+// and a final slash do not count.
+func besideHost(text string) (rest string, hasScheme bool) {
+	written := Text(text)
+	if !webAddress.MatchString(written) {
+		return "", false
+	}
+	rest = strings.ReplaceAll(written, "[.]", ".")
+	if scheme, after, found := strings.Cut(rest, "://"); found && !strings.ContainsAny(scheme, "./?#") {
+		rest, hasScheme = after, true
+	}
+	end := strings.IndexAny(rest, `/\?#:@`)
+	if end < 0 {
+		return "", hasScheme
+	}
+	rest = rest[end:]
+	if rest[0] == ':' {
+		rest = strings.TrimLeft(rest[1:], "0123456789")
+	}
+	return strings.TrimPrefix(rest, "/"), hasScheme
+}
+
+func mayBeSeveral(text string) error {
+	const reason = "could be one web address or several names. Write each name by itself, such as shop.example"
+	return &Error{Problem: Ambiguous, Text: text, Reason: reason}
+}
+
+// ListedName is Name for an entry of a list. It refuses a web address that could also be several
+// entries: one with a mark that separates entries, or one without a scheme whose path has a name.
+func ListedName(text string) (registry.DomainName, error) {
+	rest, hasScheme := besideHost(text)
+	if strings.ContainsAny(rest, ",;|") || (!hasScheme && innerDot.MatchString(rest)) {
+		return "", mayBeSeveral(text)
+	}
+	return Name(text)
+}
+
+// SoleName is Name for a change that has no preview. It takes a path only after a scheme, and only
+// if nothing in it could be another name.
+func SoleName(text string) (registry.DomainName, error) {
+	rest, hasScheme := besideHost(text)
+	if innerDot.MatchString(rest) || (!hasScheme && rest != "") {
+		return "", mayBeSeveral(text)
+	}
+	return ListedName(text)
+}
+
 // WithoutWWW removes "www." from a name if the rest can be registered, and the name itself cannot.
 // Use it only for domains, and only where the result is shown before anything changes.
 func WithoutWWW(name registry.DomainName, isTLD func(registry.DomainName) bool) registry.DomainName {
@@ -58,9 +107,15 @@ func WithoutWWW(name registry.DomainName, isTLD func(registry.DomainName) bool) 
 	return name
 }
 
-// Words splits a list at its line ends, spaces, commas and semicolons.
-func Words(text string) []string {
-	return strings.FieldsFunc(Text(text), func(r rune) bool { return unicode.IsSpace(r) || r == ',' || r == ';' })
+// listWord matches a word of a list. After the first mark of a web address, only a space ends it.
+var listWord = regexp.MustCompile(`[^,;/?#]*[/?#].*|[^,;]+`)
+
+// Words splits a list at its line ends, spaces, commas and semicolons, but never within a web address.
+func Words(text string) (words []string) {
+	for _, field := range strings.Fields(Text(text)) {
+		words = append(words, listWord.FindAllString(strings.TrimRight(field, ",;"), -1)...)
+	}
+	return words
 }
 
 // serverLabel matches what providers write before a name server, such as "Nameserver 1:".
@@ -71,7 +126,10 @@ func Servers(text string) (servers []registry.HostAttribute, err error) {
 	for _, word := range Words(serverLabel.ReplaceAllString(Text(text), "$1")) {
 		address, notAddress := netip.ParseAddr(word)
 		isAddress := notAddress == nil && address.Zone() == ""
+		path, _ := besideHost(word)
 		switch {
+		case path != "":
+			return nil, mayBeSeveral(word)
 		case isAddress && len(servers) > 0:
 			last := &servers[len(servers)-1]
 			last.Addresses = append(last.Addresses, address)

@@ -85,6 +85,25 @@ func (p *Phones) Read(text, country string) (string, error) {
 	}
 }
 
+// ReadImported is Read for a number from a table, where a spreadsheet may have dropped the plus. It
+// refuses digits that are also a whole foreign number, unless their groups show that they are not.
+func (p *Phones) ReadImported(text, country string) (string, error) {
+	number, err := p.Read(text, country)
+	digits := dialledDigits(text)
+	if err != nil || digits == "" {
+		return number, err
+	}
+	firstGroup := digitGroup.FindString(plain(text))
+	for _, foreign := range p.dialled("00"+digits, "") {
+		if foreign != number && (firstGroup == digits || strings.HasPrefix(foreign, "+"+firstGroup+".")) {
+			return "", ambiguous(text, number, foreign)
+		}
+	}
+	return number, nil
+}
+
+var digitGroup = regexp.MustCompile(`\d+`)
+
 // maxAreaDigits is the length of the longest prefixes before a slash: 00, a calling code and an area code.
 const maxAreaDigits = 9
 

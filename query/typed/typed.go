@@ -7,6 +7,7 @@
 package typed
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"unicode"
@@ -36,6 +37,12 @@ type Error struct {
 	Text string
 	// Reason continues a sentence that begins with Text, and gives an example.
 	Reason string
+}
+
+// IsAmbiguous reports whether a reader has refused a text because it could be one of several values.
+func IsAmbiguous(err error) bool {
+	wrong, isWrong := errors.AsType[*Error](err)
+	return isWrong && wrong.Problem == Ambiguous
 }
 
 // maxQuotedChars is enough to recognise a value in a message.

@@ -99,11 +99,16 @@ func TestTime(t *testing.T) {
 	requireReadings(t, func(text string) (string, error) {
 		at, err := typed.Instant(text)
 		return at.Format(time.RFC3339), err
-	}, map[string][]string{"2027-01-05T00:00:00Z": {"5 Jan 2027", "2027-01-05T01:00:00+01:00"}, refused: {"2027-01-05 09:30"}})
+	}, map[string][]string{
+		"2027-01-05T00:00:00Z": {"5 Jan 2027", "2027-01-05T01:00:00+01:00"}, "2027-09-05T00:00:00Z": {"5 Sept 2027", "Sept. 5, 2027", "5 September 2027"},
+		refused: {"2027-01-05 09:30"},
+	})
 	requireReadings(t, func(text string) (string, error) {
 		month, err := typed.Month(text)
 		return month.String(), err
-	}, map[string][]string{"2027-01": {"2027-01", "2027-1", "01/2027", "1.2027", "Jan 2027", "January 2027"}, refused: {"2027-13", "01/27", "January"}})
+	}, map[string][]string{
+		"2027-01": {"2027-01", "2027-1", "01/2027", "1.2027", "Jan 2027", "January 2027"}, "2027-09": {"Sept 2027"}, refused: {"2027-13", "01/27", "January"},
+	})
 }
 
 func TestPhone(t *testing.T) {
@@ -148,6 +153,42 @@ func TestName(t *testing.T) {
 	})
 }
 
+func TestNothingInAWebAddressIsAnotherName(t *testing.T) {
+	with := func(read func(string) (registry.DomainName, error)) func(string) (string, error) {
+		return func(text string) (string, error) {
+			name, err := read(text)
+			return string(name), err
+		}
+	}
+	several := []string{"a.example/b.example", "a.example?b[.]example", "https://a.example/x,b.example", "https://a.example:80;b.example"}
+	requireReadings(t, with(typed.ListedName), map[string][]string{
+		"a.example": {"a.example/login", "https://a.example/bank.example/login.php"}, twofold: several,
+	})
+	requireReadings(t, with(typed.SoleName), map[string][]string{
+		"a.example": {"a.example", "a.example/", "a.example:443", "https://a.example:443/old-shop?id=7"},
+		twofold:     append(several, "a.example/b", "https://a.example/b.example", "https://b.example@a.example/"),
+	})
+}
+
+func TestImportedNumberMayHaveLostItsPlus(t *testing.T) {
+	var phones typed.Phones
+	in := func(country string) func(string) (string, error) {
+		return func(text string) (string, error) { return phones.ReadImported(text, country) }
+	}
+	requireReadings(t, in("IT"), map[string][]string{
+		twofold: {"31612345678", "31 6 12345678"}, "+39.0612345678": {"0612345678"}, "+39.3471234567": {"347 1234567"},
+	})
+	requireReadings(t, in("LU"), map[string][]string{twofold: {"31612345678"}})
+	requireReadings(t, in("NL"), map[string][]string{"+31.612345678": {"31612345678", "0612345678", "0031612345678"}})
+	requireReadings(t, in("US"), map[string][]string{"+1.2025550123": {"(202) 555-0123", "12025550123"}})
+}
+
+func TestAmountOfAnUnknownCurrency(t *testing.T) {
+	requireReadings(t, func(text string) (string, error) { return "possible", typed.CheckAmount(text, "") }, map[string][]string{
+		"possible": {"100", "1,000", "35.700", "€ 24,20", "-5 usd", "100 ZWG"}, refused: {"1O0", "10O", "much", "1.2345", "1,2,3"},
+	})
+}
+
 func TestServers(t *testing.T) {
 	requireReadings(t, func(text string) (string, error) {
 		servers, err := typed.Servers(text)
@@ -155,9 +196,10 @@ func TestServers(t *testing.T) {
 	}, map[string][]string{
 		"[{ns1.host.example []} {ns2.host.example []}]": {
 			"ns1.host.example, ns2.host.example.", "Nameserver 1: ns1.host.example\nNameserver 2: ns2.host.example", "NS1: ns1.host.example NS2:ns2.host.example",
-			"Primary name server: ns1.host.example; Secondary: ns2.host.example",
+			"Primary name server: ns1.host.example; Secondary: ns2.host.example", "https://ns1.host.example/, ns2.host.example/",
 		},
 		"[{www.shop.example [192.0.2.1 2001:db8::1]}]": {"www.shop.example 192.0.2.1 2001:DB8::1"},
+		twofold: {"ns1.host.example/ns2.host.example", "ns1.shop.example/192.0.2.1", "https://ns1.host.example/ns2", "https://ns1.host.example/,ns2.host.example"},
 		refused: {"192.0.2.1", "ns1.shop.example 192.0.2.300", "ns1.shop.example 2001:db8::g", "ns_1.host.example"},
 	})
 }
@@ -268,6 +310,9 @@ func FuzzName(f *testing.F) {
 		}
 		if _, notCanonical := registry.ParseDomainName(string(name)); err == nil && notCanonical != nil {
 			t.Fatalf("%q is %q: %v", text, name, notCanonical)
+		}
+		if sole, err := typed.SoleName(text); err == nil && sole != name {
+			t.Fatalf("%q is %q, and without a preview %q", text, name, sole)
 		}
 		_, _ = typed.Servers(text)
 		_, _ = typed.MailAddress(text)

@@ -2,6 +2,8 @@ package visible
 
 import (
 	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
 	"cadastre/store"
 )
 
@@ -18,6 +20,21 @@ func (v *View) Plan(number uint64) (*Plan, bool) {
 		return nil, false
 	}
 	return v.plan(p)
+}
+
+// maxSearchedItems keeps a page fast while a very large plan waits. Plans have no index by name.
+const maxSearchedItems = 20_000
+
+// PlanHasDomain reports whether the viewer may see the plan, and the domain is among its first maxSearchedItems objects.
+func (v *View) PlanHasDomain(number uint64, name registry.DomainName) (has bool) {
+	if _, isSeen := v.Plan(number); !isSeen {
+		return false
+	}
+	core.EachPlanItem(v.tx, number, 0, func(position uint64, item *fsmpb.PlanItem) bool {
+		has = item.GetName() == string(name) && item.GetKind() == uint32(registry.KindDomain)
+		return !has && position+1 < maxSearchedItems
+	})
+	return has
 }
 
 // EachPlan calls fn for the visible plans with numbers below before, the latest first, until fn

@@ -17,12 +17,13 @@ import (
 )
 
 // ParseName returns the canonical form of a domain or host name that somebody typed, also as a URL:
-// labels that are not ASCII become A-labels. No preview follows, so it keeps "www.".
+// labels that are not ASCII become A-labels. No preview follows, so it keeps "www.", and refuses
+// a path that could be meant as more names.
 func ParseName(text string) (string, error) {
-	if name, err := typed.Name(text); err == nil {
-		return string(name), nil
+	name, err := typed.SoleName(text)
+	if err != nil && !typed.IsAmbiguous(err) {
+		name, err = registry.ParseTypedName(text) // its refusal names the rule
 	}
-	name, err := registry.ParseTypedName(text) // its refusal names the rule
 	return string(name), err
 }
 

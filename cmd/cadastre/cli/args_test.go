@@ -29,3 +29,11 @@ func TestParseSpan(t *testing.T) {
 		}
 	}
 }
+
+func TestArgumentIsOneName(t *testing.T) {
+	for text, want := range map[string]string{"https://a.example/shop": "a.example", "a.example/b.example": "", "https://a.example/x,b.example": ""} {
+		if name, err := ParseName(text); name != want || (err == nil) != (want != "") {
+			t.Errorf("%q is %q (%v), want %q", text, name, err, want)
+		}
+	}
+}

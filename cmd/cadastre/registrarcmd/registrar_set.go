@@ -4,8 +4,6 @@ import (
 	"context"
 	"encoding/hex"
 	"fmt"
-	"strings"
-	"unicode"
 
 	"github.com/spf13/cobra"
 
@@ -16,6 +14,7 @@ import (
 	"cadastre/internal/argon2id"
 	"cadastre/internal/shellword"
 	"cadastre/query/disclose"
+	"cadastre/query/typed"
 	"cadastre/registry"
 )
 
@@ -159,8 +158,8 @@ func registrarUpdate(a *cli.App, cmd *cobra.Command, id string, c *registrarChan
 		}
 	}
 	for flag, text := range map[string]string{"credit-limit": c.credit, "deposit": c.deposit, "low-balance": c.lowBalance} {
-		// Marks, decimals and signs are judged once the account's currency is known.
-		if _, err := cli.ParseAmount(text, c.currency); err != nil && text != "" && !strings.ContainsFunc(text, unicode.IsDigit) {
+		// It is read once the account's currency is known.
+		if err := typed.CheckAmount(text, c.currency); err != nil && text != "" {
 			return nil, fmt.Errorf("--%s: %w", flag, err)
 		}
 	}

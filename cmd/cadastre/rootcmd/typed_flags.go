@@ -21,7 +21,11 @@ func typedFlags() []typedFlag {
 			day, err := typed.Day(text)
 			return day.Format(time.DateOnly), err
 		}},
-		{[]string{"since", "until", "expires-before", "created-since", "changed-since"}, func(text string) (string, error) {
+		{[]string{"expires-before", "created-since", "changed-since"}, func(text string) (string, error) {
+			at, err := typed.Instant(text)
+			return at.Format(time.RFC3339Nano), err
+		}},
+		{[]string{"since", "until"}, func(text string) (string, error) {
 			m, err := typed.Time(text)
 			if m.HasZone { // an undo tells a minute from an instant by its spelling
 				return text, err
