@@ -40,8 +40,14 @@ func (s *Service) ListProposals(ctx context.Context, req *clusterpb.ListProposal
 		switch {
 		case req.GetRulesOnly():
 		case req.GetNumber() != 0:
-			if p, found := v.Proposal(req.GetNumber()); found {
+			p, found := v.Proposal(req.GetNumber())
+			if found {
 				add(p)
+			}
+			if found && req.GetPaged() { // a list that is too long for one answer is read part by part
+				var part proto.Message
+				part, out.NextAfter = v.PartAfter(p, req.GetAfter())
+				out.Proposals[0].Details = proposalDetails(part, history.ProposedSecrets(p.Proposal))
 			}
 		default:
 			filter := visible.ProposalFilter{OnlyUndecided: req.GetOpenOnly(), After: req.GetAfter()}

@@ -136,6 +136,31 @@ func (v *View) Proposed(p *Proposal) (verb string, body proto.Message) {
 	return verb, body
 }
 
+// PartAfter returns the body of the first part of p's list whose own number is above after, and that number.
+// The number is 0 if no further part follows. A proposal that is no list is its own only part.
+func (v *View) PartAfter(p *Proposal, after uint64) (body proto.Message, number uint64) {
+	later, _ := core.LaterParts(v.tx, p.Proposal)
+	if len(later) == 0 {
+		_, body = v.Proposed(p)
+		return body, 0
+	}
+	if after < p.Number {
+		_, body = p.proposed(func(words string) string { return v.Read(textAbout(0, p.Subject, words)) })
+		return body, p.Number
+	}
+	for i, part := range later {
+		if part.Number <= after {
+			continue
+		}
+		_, body = history.Proposed(part)
+		if i < len(later)-1 {
+			number = part.Number
+		}
+		break
+	}
+	return body, number
+}
+
 func (p *Proposal) proposed(show func(words string) string) (verb string, body proto.Message) {
 	if verb, body = history.Proposed(p.Proposal); body != nil {
 		replaceTexts(body.ProtoReflect(), show)

@@ -123,5 +123,6 @@ func TestStoryStaffVerbs(t *testing.T) {
 	do("approval list --json", cli.ExitOK, "label-19999")
 	do("approval list", cli.ExitOK, " more")
 	do("approval show 1", cli.ExitOK, "label-00000")
+	do("approval show 1", cli.ExitOK, "label-19999")
 	do("approval rules", cli.ExitOK, "lists")
 }

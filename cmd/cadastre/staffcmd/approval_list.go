@@ -87,6 +87,9 @@ func readProposals(ctx context.Context, client *cli.Client, all bool) ([]jsondoc
 			return nil, cli.UserError(err)
 		}
 		for _, p := range page.GetProposals() {
+			if err := completeDetails(ctx, client, p); err != nil {
+				return nil, err
+			}
 			documents = append(documents, jsondoc.ProposalOf(p))
 		}
 		request.After = page.GetNextAfter()
@@ -139,16 +142,21 @@ func newApprovalShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			response, err := cli.Call(cmd, flags, (*cli.Client).ListProposals, &clusterpb.ListProposalsRequest{Number: number})
-			if err != nil {
-				return err
-			}
-			at := slices.IndexFunc(response.GetProposals(), func(p *clusterpb.Proposal) bool { return p.GetNumber() == number })
-			if at < 0 {
-				return fmt.Errorf("there is no proposal %d; see: cadastre approval list --all", number)
-			}
-			d := jsondoc.ProposalOf(response.GetProposals()[at])
-			return a.PrintResult(d, shownProposalText(&d))
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				response, err := client.ListProposals(ctx, &clusterpb.ListProposalsRequest{Number: number})
+				if err != nil {
+					return cli.UserError(err)
+				}
+				if len(response.GetProposals()) == 0 {
+					return fmt.Errorf("there is no proposal %d; see: cadastre approval list --all", number)
+				}
+				proposal := response.GetProposals()[0] // for a later part of a list, the one that stands for the list
+				if err := completeDetails(cmd.Context(), client, proposal); err != nil {
+					return err
+				}
+				d := jsondoc.ProposalOf(proposal)
+				return a.PrintResult(d, shownProposalText(&d))
+			})
 		},
 	}
 }
