@@ -168,13 +168,29 @@ func (k keptAnswers) compare(t *testing.T, n *keptNode, m *upgradeManifest, r ro
 		if (n.backup != "" || r == afterRaise) && strings.HasPrefix(kept.Question, "billing requests ") {
 			endSellersRequest(want[0].([]any)[0].([]any))
 		}
-		if (n.backup != "" || r == afterRaise) && m.IsCountry && strings.HasPrefix(kept.Question, "billing status ") {
-			// The country has closed no month, and level 12 proposes the one in which its ledger begins.
-			want[0].([]any)[0].(map[string]any)["next_month"] = "2027-01"
+		if (n.backup != "" || r == afterRaise) && m.IsCountry {
+			correctCountry(kept.Question, want[0].([]any))
 		}
 		if lost := firstLoss("", withoutMarked(t, kept.Question, want[0]), withoutMarked(t, kept.Question, got)); lost != "" {
 			t.Errorf("%s, %s: %s", kept.Question, r, lost)
 		}
+	}
+}
+
+// correctCountry corrects a kept answer of the country's registry for level 12.
+func correctCountry(question string, kept []any) {
+	switch {
+	case strings.HasPrefix(question, "billing status "):
+		// Before the first closing, the month is proposed in which the ledger begins.
+		status := kept[0].(map[string]any)
+		if closed, _ := status["months"].([]any); len(closed) == 0 {
+			status["next_month"] = "2027-01"
+		}
+	case question == "GET /v1/domains/lapsed.xx":
+		// The name waits for its suspended registrar, so nobody can say when it is free.
+		domain := kept[0].(map[string]any)
+		delete(domain, "free_at")
+		domain["facts"] = slices.DeleteFunc(domain["facts"].([]any), func(fact any) bool { return fact.(map[string]any)["name"] == "free_at" })
 	}
 }
 
