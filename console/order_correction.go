@@ -6,6 +6,7 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/core"
+	"cadastre/fsm/house"
 	"cadastre/query/person"
 	"cadastre/registry"
 )
@@ -128,7 +129,8 @@ func (c *correction) addWarnings(p *plan) {
 			strings.Join(others, "; ")+". If the mailbox is lost, correct them too.")
 	}
 	for _, r := range c.tx.PortalRequestsOf(c.tx.AddressKey(c.old)) {
-		if hasNewMailbox && r.Kind == registry.RequestApplication && r.State == registry.RequestWaiting {
+		isWaiting := r.Kind == registry.RequestApplication && r.State == registry.RequestWaiting
+		if hasNewMailbox && isWaiting && !house.FollowsContact(c.tx, r, c.old, c.wanted) {
 			p.Warnings = append(p.Warnings, fmt.Sprintf("The application %s would give %s to the old e-mail address. "+
 				"If the mailbox is lost, refuse it under Applications, and register the name under Orders.", r.ID, r.Name))
 		}

@@ -69,6 +69,12 @@ func keepsKindAndNumber(old, next *registry.Contact) bool {
 	return (old.Kind == "" || old.Kind == next.Kind) && (old.Identity.IsZero() || old.Identity.Key() == next.Identity.Key())
 }
 
+// AreOtherPeople reports whether two identity numbers show that namesakes are not one person. Only numbers of the
+// same type and country can show that.
+func AreOtherPeople(a, b registry.IdentityNumber) bool {
+	return !a.IsZero() && !b.IsZero() && a.Type == b.Type && a.Country == b.Country && a.Key() != b.Key()
+}
+
 // getsFirstNumber reports whether a contact gets an identity number where it had none.
 func getsFirstNumber(old, next *registry.Contact) bool {
 	return old.Identity.IsZero() && !next.Identity.IsZero()

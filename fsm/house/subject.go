@@ -58,7 +58,7 @@ func Subject() core.Subject {
 			RegistrarChanging: requireDirectSalesClosed,
 			DomainChanged:     onDomainChanged,
 			ContactWritten:    linkContact,
-			ContactChanged:    tellAtNewAddress,
+			ContactChanged:    onContactChanged,
 			LevelRaised:       onLevelRaised,
 			ReviewEnded:       endReview,
 			OfferEnded:        tellOfVoidOffer,

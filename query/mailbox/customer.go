@@ -35,7 +35,10 @@ func (m View) CustomerOf(own *registry.Contact) *Customer {
 	if desk, found := m.tx.HouseRegistrar(); found && core.ActsFor(own, desk.ID) && m.tx.CustomerOf(own.ID) != 0 {
 		for _, link := range m.tx.CustomerLinks(m.tx.CustomerOf(own.ID), maxContacts) {
 			c, found := m.tx.Contact(link.Contact)
-			if found && c.ROID != own.ROID && core.ActsFor(c, desk.ID) && m.tx.AddressKey(c) == m.address && house.PortalServes(m.tx, c) {
+			if !found || c.ROID == own.ROID || core.AreOtherPeople(c.Identity, own.Identity) {
+				continue
+			}
+			if core.ActsFor(c, desk.ID) && m.tx.AddressKey(c) == m.address && house.PortalServes(m.tx, c) {
 				who.Contacts = append(who.Contacts, c)
 			}
 		}

@@ -56,6 +56,9 @@ func WithNames(tx *store.ReadTx, id registry.ContactID) string {
 // address counts as one value, so that no street ends up in another town.
 func Corrected(tx *store.ReadTx, other, old, wanted *registry.Contact) *registry.Contact {
 	next := *other
+	if core.AreOtherPeople(other.Identity, old.Identity) { // namesakes at one mailbox share an account, but not their details
+		return &next
+	}
 	if wanted.Email != old.Email && tx.AddressKeyOf(other.Email) == tx.AddressKeyOf(old.Email) {
 		next.Email = wanted.Email
 	}
