@@ -260,7 +260,7 @@ func (p *portalStory) manages() {
 	p.click("Transfer code")
 	p.sees("code-leaving", "Ending the code does not stop this transfer")
 	p.click("Reject the transfer")
-	p.has("The transfer is rejected")
+	p.has("You have rejected a transfer")
 	visit("Delete the name", "delete")
 	p.open("/apply?name=pastry.example")
 	p.sees("apply-again", "We have filled in the details of Jürg Müller")

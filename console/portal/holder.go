@@ -263,7 +263,9 @@ func answerCode(v *visit, result *fsmpb.Result) (*page, error) {
 // showMadeCode shows a code as long as it works or waits for review.
 func showMadeCode(v *visit) (*page, error) {
 	s := section{Warning: v.transferWarning(), Text: v.texts("code.made"), Code: v.codeFrom(v.receipt.Get("seed"))}
+	var alert []section
 	err := v.view(func(tx *store.ReadTx) error {
+		alert = v.transferAlert(v.mailboxIn(tx), v.domain)
 		switch stored := v.domain.AuthInfo; {
 		case stored.IsSet(tx.ValidityTime()) && hmac.Equal(stored.Hash, orders.HashCode(stored.Salt, s.Code)):
 		case v.receipt.Get("pending") == "true" && v.domain.Pending != nil:
@@ -273,5 +275,5 @@ func showMadeCode(v *visit) (*page, error) {
 		}
 		return nil
 	})
-	return v.namePage("code.title", s), err
+	return v.namePage("code.title", append(alert, s)...), err
 }

@@ -110,7 +110,7 @@ func everyForm() []formCase {
 		{name + "/contacts", isSaved, onPage(shop+"/contacts", "Add a contact", person("role", "tech", "email", "tess@mail.test")...)},
 		{name + "/contacts", isSaved, onPage(shop+"/contacts", "Remove")},
 		{name + "/code", "Copy the code", onPage(shop+"/code", "Make a code")},
-		{name + "/code", "no longer works", onPage(shop+"/code", "End the code")},
+		{name + "/code", "You have ended a transfer code", onPage(shop+"/code", "End the code")},
 		{name + "/transfer", "is rejected", func(w *world, c *client) servedForm {
 			w.Must(`nic domain_update {"name": "shop.example", "auth_info": `+someCode+`}`,
 				`reg-a domain_transfer_request {"name": "shop.example", "auth_proof": `+someCode+`}`)
@@ -315,6 +315,15 @@ func TestReloadShowsTheCodeWhileItWorks(t *testing.T) {
 		t.Errorf("the codes are %q and %q, and the first is shown at %s", code, next, first)
 	}
 	c.get(first).is(http.StatusOK, "no longer works").lacks(code)
+}
+
+func TestPageWithTheCodeShowsAPendingTransfer(t *testing.T) {
+	w := newWorld(t)
+	c := w.as("holder")
+	path := c.send(c.get(shop + "/code").form("Make a code")).Header().Get("Location")
+	w.Must(`nic domain_update {"name": "shop.example", "auth_info": `+someCode+`}`,
+		`reg-a domain_transfer_request {"name": "shop.example", "auth_proof": `+someCode+`}`)
+	c.get(path).is(http.StatusOK, "unless you reject the transfer", "Reject the transfer")
 }
 
 func TestPaymentDetailsStayWithTheBrowserThatConfirmed(t *testing.T) {

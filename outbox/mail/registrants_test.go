@@ -51,7 +51,8 @@ func TestNoLaterChangeKeepsBackTheNewsOfATransfer(t *testing.T) {
 			w.must(`reg-a "domain_transfer_approve": {"name": "a.example"}`)
 			change(w)
 			mails := w.mails(0, 2)
-			has(t, mails[0], "To: Jane <jane@mail.test>", "A transfer of a.example was requested", "from Acme to Bravo; it has been decided or withdrawn since")
+			has(t, mails[0], "To: Jane <jane@mail.test>", "A transfer of a.example was requested", "from Acme to Bravo; it has been decided or withdrawn since",
+				"neither asked for this nor rejected it")
 			has(t, mails[1], "To: Jane <jane@mail.test>", "a.example has a new registrar", "from Acme to Bravo")
 		})
 	}
