@@ -221,7 +221,7 @@ func TestHandover(t *testing.T) {
 		return w.link("next@mail.test", "/accept")
 	}
 	link := offer()
-	w.mail("holder@mail.test", "offered to a new holder")
+	w.mail("holder@mail.test", "offered to a new holder, at next@mail.test.")
 	holder.post(shop+"/handover", "withdraw", w.requests(registry.RequestUnconfirmed)[0].ID).leadsTo(shop + "?done=withdrawn")
 	w.client().get(link).is(http.StatusNotFound)
 
@@ -236,7 +236,7 @@ func TestHandover(t *testing.T) {
 		t.Fatal("the name has gone before it was accepted")
 	}
 	w.client().post(link, person()...).is(http.StatusOK, "shop.example is yours")
-	w.mail("safe@mail.test", "given to a new holder")
+	w.mail("safe@mail.test", "given to a new holder, who has accepted your offer")
 	holder.get(shop).is(http.StatusNotFound)
 	tech.get(shop).is(http.StatusNotFound)
 	w.as("next").get(shop).is(http.StatusOK, "Holder, Administrative contact, Technical contact")

@@ -16,7 +16,8 @@ import (
 
 // Change is a value before and after a change on the site. Operators' templates rely on its fields.
 type Change struct {
-	// Part is one of the item's Lines, and Name the name server whose addresses have changed.
+	// Part is one of the item's Lines, and Name the name server whose addresses have changed, or the
+	// e-mail address to which an offer went.
 	Part, Name string
 	// Before and After are empty for nothing.
 	Before, After string
@@ -40,6 +41,11 @@ func describeChange(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool
 	item.Link = cmp.Or(item.Link, s.sitePage("names"))
 	if to, found := tx.AddresseeOf(n); found && n.Event != nil {
 		(&changeReader{tx: tx, place: n.Event.Place, to: to}).complete(&item, change.By)
+	}
+	offer := tx.HandoverOf(registry.DomainName(n.Subject))
+	isThatOffer := offer != nil && !offer.CreatedAt.After(n.QueuedAt) && change.Outcome == ""
+	if isThatOffer && item.IsOwn && slices.Contains(item.Lines, "offer") { // so that the holder sees a mistyped address
+		item.Changes = append(item.Changes, Change{Part: "offer", Name: offer.Address})
 	}
 	return item, isKnown
 }
