@@ -42,11 +42,14 @@ func Exchange(ctx context.Context, network, address string, query *dns.Msg, time
 	deadline := time.Now().Add(timeout)
 	always := func() bool { return true }
 	answer, err := exchangeOver(ctx, new(net.Dialer).DialContext, network, address, query, deadline, always)
-	if err == nil && answer.Truncated && network == "udp" {
+	if err != nil {
+		return nil, errors.New(cause(err))
+	}
+	if answer.Truncated && network == "udp" {
 		answer, err = exchangeOver(ctx, new(net.Dialer).DialContext, "tcp", address, query, deadline, always)
 	}
 	if err != nil {
-		return nil, errors.New(cause(err))
+		return nil, errors.New("truncated over UDP, and over TCP: " + cause(err))
 	}
 	return answer, nil
 }

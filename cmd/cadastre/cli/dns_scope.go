@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,8 +14,12 @@ import (
 	"cadastre/zone/probe"
 )
 
-// noResolver is the value of --resolver with which no resolver is asked.
-const noResolver = "none"
+const (
+	// noResolver is the value of --resolver with which no resolver is asked.
+	noResolver = "none"
+	// lookupTimeout leaves ProbeTimeout to each of the three resolvers that a machine may have.
+	lookupTimeout = 3 * ProbeTimeout
+)
 
 // DNSFlags are the flags of a command that sends DNS queries from this machine.
 type DNSFlags struct {
@@ -52,11 +57,7 @@ func (f *DNSFlags) Scope(conn *ConnFlags) (DNSScope, error) {
 
 // systemResolver returns the first resolver of this machine, or "" if it has none.
 func systemResolver() string {
-	config, err := dns.ClientConfigFromFile("/etc/resolv.conf")
-	if err != nil || len(config.Servers) == 0 {
-		return ""
-	}
-	return net.JoinHostPort(config.Servers[0], config.Port)
+	return cmp.Or(probe.MachineResolvers()...)
 }
 
 // DNSScope says whom a command may send DNS queries to.
@@ -92,7 +93,7 @@ func (s DNSScope) Ask(ctx context.Context, name string, rrtype uint16) (*dns.Msg
 // LookupHost returns the addresses that the resolver has for a name. Having none is an error.
 func (s DNSScope) LookupHost(ctx context.Context, name string) (addresses []string, err error) {
 	if s.isSystem {
-		return net.DefaultResolver.LookupHost(ctx, dns.Fqdn(name))
+		return probe.LookupHost(ctx, probe.MachineResolvers(), name, lookupTimeout)
 	}
 	failure := errors.New("no such host")
 	for _, rrtype := range []uint16{dns.TypeA, dns.TypeAAAA} {
