@@ -83,9 +83,13 @@ func (c *Child) Compare(d *Delegation, reach Reach) (findings []*clusterpb.NodeF
 	}
 	leadsElsewhere := d.HasServers && !slices.ContainsFunc(d.Servers, c.isServedBy)
 	isDSOfOthers := leadsElsewhere && !reach.IsServed // silence does not show that it is wrong for their zone
-	if len(d.DS) > 0 && !isDSOfOthers && !probe.PointsToAny(signersOf(d.DS), c.Keys) {
+	signers := signersOf(d.DS)
+	if len(d.DS) > 0 && !isDSOfOthers && !probe.PointsToAny(signers, c.Keys) {
 		text := "the parent's DS records (" + tagsOf(d.DS) + ") point to no key in use"
 		switch {
+		case len(signers) == 0:
+			add(KindParentDS, health.Now, text+", and have an unknown algorithm or digest type, so resolvers treat the zone as unsigned",
+				"have the parent correct those records")
 		case reach.Works:
 			add(KindParentDS, health.Note, text+" here, but validate the zone that its name servers have", moveAdvice)
 		case leadsElsewhere:

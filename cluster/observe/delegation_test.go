@@ -45,6 +45,9 @@ func TestDelegationIsCompared(t *testing.T) {
 	const all = "a.nic.example/192.0.2.1/2001:db8::1 b.nic.example/192.0.2.2 ns.provider.test"
 	key := newKey(t)
 	own, foreign := key.ToDS(dns.SHA384), newKey(t).ToDS(dns.SHA256)
+	ofUnknownAlgorithm, ofUnknownDigest := *own, *own
+	ofUnknownAlgorithm.Algorithm = 200
+	ofUnknownDigest.DigestType = 200
 	for name, c := range map[string]struct {
 		ds                      []dns.RR
 		servers                 string
@@ -69,6 +72,9 @@ func TestDelegationIsCompared(t *testing.T) {
 		},
 		"their zone at our servers":      {ds: []dns.RR{foreign}, servers: all, reach: observe.Reach{IsServed: true, Works: true}, want: "note ParentDSWrong"},
 		"a live zone's servers are gone": {servers: "ns.old.test", reach: observe.Reach{IsLive: true}, want: "soon ParentServersWrong"},
+		"an unknown algorithm":           {ds: []dns.RR{&ofUnknownAlgorithm}, reach: observe.Reach{Works: true}, want: "now ParentDSWrong", text: "as unsigned"},
+		"an unknown digest type":         {ds: []dns.RR{&ofUnknownDigest}, want: "now ParentDSWrong", text: "as unsigned"},
+		"the same beside another's":      {ds: []dns.RR{&ofUnknownDigest, foreign}, want: "now ParentDSWrong", text: "reject"},
 		"SHA-1 alone":                    {ds: []dns.RR{key.ToDS(dns.SHA1)}, servers: all},
 		"SHA-1 beside another's SHA-256": {ds: []dns.RR{key.ToDS(dns.SHA1), foreign}, servers: all, want: "now ParentDSWrong"},
 		"a server too many":              {servers: all + " c.nic.example/192.0.2.3", want: "soon ParentServersWrong", text: "unknown name server c.nic.example"},

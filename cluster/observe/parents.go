@@ -36,7 +36,7 @@ type Parents struct {
 // Report is the result of a check.
 type Report struct {
 	Findings []*clusterpb.NodeFinding
-	// Coming will be findings if their cause lasts.
+	// Coming will be findings if their cause lasts, or cannot be judged yet. Nobody is told that they have ended.
 	Coming []*clusterpb.NodeFinding
 }
 

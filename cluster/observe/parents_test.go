@@ -87,17 +87,19 @@ func TestParentIsAskedEveryTenMinutes(t *testing.T) {
 		after(0, 1, "note ParentSilent")
 		above.isSilent = false
 		above.ds = []dns.RR{newKey(t).ToDS(dns.SHA256)}
-		after(9*time.Minute, 0, "note ParentSilent")
-		after(time.Minute, 1, "now ParentDSWrong")
+		after(20*time.Second, 0, "note ParentSilent")
+		after(10*time.Second, 1, "now ParentDSWrong")
 		after(time.Minute, 1, "now ParentDSWrong")
 		above.isSilent = true
-		after(10*time.Minute, 1, "now ParentDSWrong")
-		after(9*time.Minute, 0, "now ParentDSWrong")
-		after(23*time.Hour, 1, "now ParentDSWrong")
+		after(10*time.Minute, 1, "now ParentDSWrong, note ParentSilent")
+		after(30*time.Second, 1, "now ParentDSWrong, note ParentSilent")
+		after(23*time.Hour, 1, "now ParentDSWrong, note ParentSilent")
 		after(time.Hour, 1, "now ParentDSWrong, soon ParentSilent")
 		above.isSilent = false
 		above.ds = right
-		after(10*time.Minute, 1, "")
+		after(30*time.Second, 1, "")
+		after(9*time.Minute, 0, "")
+		after(time.Minute, 1, "")
 	})
 }
 

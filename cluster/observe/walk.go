@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/hex"
@@ -53,7 +54,10 @@ func MachineNetwork() Network {
 		}
 		return probe.Exchange(ctx, "udp", netip.AddrPortFrom(server, dnsPort).String(), query, queryTimeout)
 	}
-	return Network{Exchange: exchange, Lookup: net.DefaultResolver.LookupHost, IsLocal: isOnInterface}
+	lookup := func(ctx context.Context, host string) ([]string, error) {
+		return probe.LookupHost(ctx, probe.MachineResolvers(), host, queryTimeout)
+	}
+	return Network{Exchange: exchange, Lookup: lookup, IsLocal: isOnInterface}
 }
 
 func isOnInterface(address netip.Addr) bool {
@@ -211,10 +215,10 @@ func (n Network) withoutAddress(ctx context.Context, name string, err error) *cl
 	if isNotFound(err) {
 		return &clusterpb.NameServerAnswer{Name: name, Problem: "the name has no address"}
 	}
-	if _, err := n.addressesOf(ctx, &fsmpb.ServerAddress{Name: strings.ToLower(rand.Text()) + ".arpa"}); isNotFound(err) {
-		return &clusterpb.NameServerAnswer{Name: name, Problem: "the name does not resolve"}
+	if _, absence := n.addressesOf(ctx, &fsmpb.ServerAddress{Name: strings.ToLower(rand.Text()) + ".arpa"}); isNotFound(absence) {
+		return &clusterpb.NameServerAnswer{Name: name, Problem: "the name does not resolve: " + err.Error()}
 	}
-	return &clusterpb.NameServerAnswer{Name: name, Problem: "the machine's resolver does not work", ResolverFails: true}
+	return &clusterpb.NameServerAnswer{Name: name, Problem: "the machine's resolver does not work: " + err.Error(), ResolverFails: true}
 }
 
 func isNotFound(err error) bool {
@@ -222,31 +226,42 @@ func isNotFound(err error) bool {
 	return ok && lookup.IsNotFound
 }
 
-// fetch returns the zone's SOA and DNSKEY records in wire format.
+// fetch returns the zone's SOA and DNSKEY records in wire format. If only the query for the keys
+// fails, it returns the SOA record with the error, since only validation needs them.
 func (n Network) fetch(ctx context.Context, zone, address string) ([]byte, error) {
 	server, err := netip.ParseAddr(address)
 	if err != nil {
 		return nil, err
 	}
-	soa, err := n.Exchange(ctx, server, probe.NewQuery(zone, dns.TypeSOA))
+	soa, err := n.query(ctx, server, zone, dns.TypeSOA)
 	if err != nil {
 		return nil, err
 	}
-	if why := probe.WhyNotServed(soa, zone, dns.TypeSOA); why != "" {
+	keys, keysErr := n.query(ctx, server, zone, dns.TypeDNSKEY)
+	records, err := (&dns.Msg{Answer: slices.Concat(soa, keys)}).Pack()
+	if err == nil && keysErr != nil {
+		err = fmt.Errorf("the query for DNSKEY fails: %w", keysErr)
+	}
+	return records, err
+}
+
+// query returns the records of an authoritative answer for the zone's apex.
+func (n Network) query(ctx context.Context, server netip.Addr, zone string, rrtype uint16) ([]dns.RR, error) {
+	reply, err := n.Exchange(ctx, server, probe.NewQuery(zone, rrtype))
+	if err != nil {
+		return nil, err
+	}
+	if why := probe.WhyNotServed(reply, zone, rrtype); why != "" {
 		return nil, errors.New(why)
 	}
-	records := &dns.Msg{Answer: soa.Answer}
-	if keys, err := n.Exchange(ctx, server, probe.NewQuery(zone, dns.TypeDNSKEY)); err == nil { // only validation needs them
-		records.Answer = slices.Concat(soa.Answer, keys.Answer)
-	}
-	return records.Pack()
+	return reply.Answer, nil
 }
 
 func judge(zone registry.DomainName, answer *clusterpb.NameServerAnswer, ds []registry.DelegationSigner, clocks []time.Time) Visit {
 	visit := Visit{Problem: answer.GetProblem(), isLocal: answer.GetIsLocal()}
 	visit.Name = registry.DomainName(answer.GetName())
 	visit.Address = answer.GetAddress()
-	if visit.Problem != "" {
+	if visit.Problem != "" && len(answer.GetRecords()) == 0 {
 		return visit
 	}
 	records := new(dns.Msg)
@@ -258,9 +273,10 @@ func judge(zone registry.DomainName, answer *clusterpb.NameServerAnswer, ds []re
 	for _, now := range clocks {
 		visit.Problem = whyInvalid(zone, records, ds, now)
 		if visit.Works() {
-			break
+			return visit
 		}
 	}
+	visit.Problem = cmp.Or(answer.GetProblem(), visit.Problem)
 	return visit
 }
 
@@ -297,8 +313,15 @@ func soaOf(zone registry.DomainName, records *dns.Msg) *dns.SOA {
 	return nil
 }
 
+// signersOf returns the DS records that resolvers use. They ignore those whose algorithm or digest
+// type they do not know (RFC 4035 section 5.2, RFC 6840 section 5.2).
 func signersOf(records []dns.RR) (signers []registry.DelegationSigner) {
+	algorithms := []uint8{dns.RSASHA1, dns.RSASHA1NSEC3SHA1, dns.RSASHA256, dns.RSASHA512, dns.ECDSAP256SHA256, dns.ECDSAP384SHA384, dns.ED25519, dns.ED448}
+	digestTypes := []uint8{dns.SHA1, dns.SHA256, dns.SHA384}
 	for _, ds := range recordsOfType[*dns.DS](records) {
+		if !slices.Contains(algorithms, ds.Algorithm) || !slices.Contains(digestTypes, ds.DigestType) {
+			continue
+		}
 		digest, _ := hex.DecodeString(ds.Digest) // the library has written it
 		signers = append(signers, registry.DelegationSigner{KeyTag: ds.KeyTag, Algorithm: ds.Algorithm, DigestType: ds.DigestType, Digest: digest})
 	}

@@ -260,6 +260,58 @@ func TestStaleGlueIsUrgentWithinFifteenMinutes(t *testing.T) {
 	})
 }
 
+func TestANewLeaderEndsNoAlarmBeforeTheParentHasAnswered(t *testing.T) {
+	runTrial(t, func(r *trial) {
+		r.after(0, "")
+		r.above.servers = strings.ReplaceAll(referral, "198.18.0.", "198.18.9.")
+		r.after(13*time.Minute, "soon ParentServersWrong, "+unreachable)
+		r.Pass(3 * time.Minute)
+		for range 2 { // the second finds what the first has stored
+			r.changeLeader()
+			r.above.isSilent = true
+			r.after(time.Minute, "now ZoneUnreachable, note ParentSilent")
+		}
+		report, _ := r.parents.Recall()
+		if undecided := summary(report.Coming); undecided != " ParentDSWrong,  ParentServersWrong,  NameServersWrong" {
+			r.T.Errorf("the operators would be told of the end of all but %q", undecided)
+		}
+		r.above.isSilent = false
+		r.above.servers = referral
+		<-time.After(30 * time.Second)
+		r.after(0, "")
+		if report, _ := r.parents.Recall(); len(report.Coming) > 0 {
+			r.T.Errorf("after the parent's answer, %v are undecided", report.Coming)
+		}
+	})
+}
+
+func TestWithoutTheParentTheServersOfThePolicyAreWatched(t *testing.T) {
+	runTrial(t, func(r *trial) {
+		r.after(0, "")
+		r.changeLeader()
+		r.above.isSilent = true
+		r.serveAt()
+		r.after(4*time.Minute, unreachable+", note ParentSilent")
+		r.serveAt(first, second)
+		r.after(0, "note ParentSilent")
+	})
+}
+
+func TestAFailedQueryForTheKeysIsNamed(t *testing.T) {
+	runTrial(t, func(r *trial) {
+		r.after(0, "")
+		r.leader.servers[first] = altered(t, r.serve(), dns.TypeDNSKEY, func(reply *dns.Msg) {
+			reply.Rcode = dns.RcodeRefused
+			reply.Answer = nil
+		})
+		if text := r.after(2*time.Minute, fails); !strings.Contains(text, "(the query for DNSKEY fails: REFUSED)") {
+			r.T.Errorf("the finding is %s", text)
+		}
+		r.above.ds = nil // resolvers then need no keys
+		r.after(10*time.Minute, "")
+	})
+}
+
 func TestAnOutdatedReferralIsNeverUrgent(t *testing.T) {
 	runTrial(t, func(r *trial) {
 		r.after(0, "")

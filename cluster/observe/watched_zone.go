@@ -21,6 +21,9 @@ const (
 	// repairInterval is how often it is asked while the zone does not resolve. So a repair shows soon, and
 	// no outdated referral makes anything urgent.
 	repairInterval = time.Minute
+	// retryInterval is how soon a failed call is repeated. With the wait for the next check, that is
+	// within a minute.
+	retryInterval = 30 * time.Second
 	// maxParentSilence is how long a parent may give no answer before that is a warning.
 	maxParentSilence = 24 * time.Hour
 )
@@ -48,6 +51,9 @@ type watchedZone struct {
 	// compared are the findings about the delegation.
 	compared []*clusterpb.NodeFinding
 	servers  servers
+	// isFailureInherited is set if the zone failed under the leader before. Its cause may lie in the
+	// delegation, so a walk without one cannot end it.
+	isFailureInherited bool
 	// workedElsewhereAt is when the DS records last validated a zone that is not this registry's.
 	workedElsewhereAt time.Time
 }
@@ -58,6 +64,7 @@ func newWatchedZone(server string, stored store.ZoneWalk, registryNow time.Time)
 	w.servers = servers{isLive: stored.IsLive(), answered: stored.Answered, walkedAt: time.Now()}
 	if !stored.FailingSince.IsZero() {
 		w.servers.failingSince = w.servers.walkedAt.Add(-registryNow.Sub(stored.FailingSince))
+		w.isFailureInherited = true
 	}
 	return w
 }
@@ -96,7 +103,10 @@ func (w *watchedZone) isFailing() bool { return !w.servers.failingSince.IsZero()
 
 func (w *watchedZone) isParentDue(now time.Time) bool {
 	interval := parentInterval
-	if w.isFailing() || (w.failure == nil && w.hasWrongDS()) {
+	switch {
+	case w.failure != nil:
+		interval = retryInterval
+	case w.isFailing(), w.hasWrongDS():
 		interval = repairInterval
 	}
 	return w.above == nil && max(time.Since(w.askedAt), now.Sub(w.askedAtWorld)) >= interval
@@ -153,6 +163,7 @@ func (w *watchedZone) walk(ctx context.Context, network Network, state *store.St
 			})
 		}
 		switch {
+		case w.isFailureInherited && w.delegation == nil:
 		case works, !w.servers.isLive, w.hasWrongDS(), w.servers.mayBeBehindNAT(tx):
 			w.servers.failingSince = time.Time{}
 		case !w.isFailing():
@@ -181,17 +192,30 @@ func (w *watchedZone) findings(now time.Time) (findings, coming []*clusterpb.Nod
 	if !w.hasWrongDS() { // which fails at every server, and is the cause
 		findings, coming = w.servers.findings(w.child.Name)
 	}
-	return slices.Concat(w.compared, findings, w.silence(now), w.withoutReferral()), coming
+	return slices.Concat(w.compared, findings, w.silence(now), w.withoutReferral()), slices.Concat(coming, w.undecided())
 }
 
-// silence notes at once a server that has never answered, which may be mistyped.
+// undecided returns the findings that the leader before may have had, and that only the parent's
+// answer can end.
+func (w *watchedZone) undecided() []*clusterpb.NodeFinding {
+	if w.delegation != nil {
+		return nil
+	}
+	zone := string(w.child.Name)
+	return []*clusterpb.NodeFinding{
+		{Kind: KindParentDS, About: zone},
+		{Kind: KindParentServers, About: zone},
+		{Kind: KindNameServers, About: zone, Detail: []string{string(faultFails)}},
+	}
+}
+
+// silence notes a failed call at once, since the other findings then rest on an old delegation, or on none.
 func (w *watchedZone) silence(now time.Time) []*clusterpb.NodeFinding {
-	isLong := now.Sub(w.silentSince) >= maxParentSilence
-	if w.failure == nil || (w.delegation != nil && !isLong) {
+	if w.failure == nil {
 		return nil
 	}
 	urgency := health.Note
-	if isLong && !w.child.IsFollowing {
+	if now.Sub(w.silentSince) >= maxParentSilence && !w.child.IsFollowing {
 		urgency = health.Soon
 	}
 	return []*clusterpb.NodeFinding{{
