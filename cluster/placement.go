@@ -12,6 +12,7 @@ import (
 	"cadastre/cluster/health"
 	"cadastre/internal/pause"
 	"cadastre/raftnode"
+	"cadastre/registry"
 )
 
 const (
@@ -36,7 +37,7 @@ type PlacementSettings struct {
 	// MoveAfter is DefaultMoveAfter if it is 0.
 	MoveAfter time.Duration
 	// Stay keeps this node from handing over to a better placed voter. It still hands over if it lacks
-	// contact with a majority.
+	// contact with a majority, or keys.
 	Stay bool
 }
 
@@ -185,21 +186,18 @@ func (s *Server) contenders(ctx context.Context, report *contactReport) (voters 
 			locations[id] = told[id].GetLocation()
 		}
 	}
-	return askEach(order, func(id string) contender {
-		c := contender{
-			id: id, keepsUp: keepsUp(id), isDiskLow: told[id].GetDiskLow(),
+	held := s.keysInUseAt(ctx, answering)
+	for _, id := range order {
+		// A voter is not fit if it is short of disk space, because it would hand leadership back.
+		isHealthy := slices.Contains(answering, id) && len(told[id].GetUnready()) == 0 && diskOfStatus(told[id]) == diskAmple
+		voters = append(voters, contender{
+			id: id, isFit: isHealthy || id == s.nodeID, keepsUp: keepsUp(id), keys: held[id], isDiskLow: told[id].GetDiskLow(),
 			contacts: report.countContacts(id, s.nodeID), tellsContacts: told[id].GetContacts() != nil,
 			priority: locations[id].GetLeaderPriority(), toMajority: locations.ToMajority(id, answering, len(order)),
-		}
-		if id == s.nodeID {
-			c.isFit = true
-			return c
-		}
-		c.hasKeys = slices.Contains(answering, id) && s.hasOurKeys(ctx, id)
-		// A voter is not fit if it is short of disk space, because it would hand leadership back.
-		c.isFit = c.hasKeys && len(told[id].GetUnready()) == 0 && diskOfStatus(told[id]) == diskAmple
-		return c
-	})
+		})
+	}
+	judgeKeys(voters, held[s.nodeID])
+	return voters
 }
 
 func contenderIDs(voters []contender) []string {
@@ -210,32 +208,39 @@ func contenderIDs(voters []contender) []string {
 	return ids
 }
 
-// hasOurKeys reports whether a voter could sign all zones that this node can.
-func (s *Server) hasOurKeys(ctx context.Context, nodeID string) bool {
+// keysInUseAt returns which of the keys in use each voter has. One that does not answer has none.
+func (s *Server) keysInUseAt(ctx context.Context, voters []string) map[string][]string {
 	now, err := s.replicator.ReadKeyState()
 	if err != nil {
-		return false
+		return nil // the state is being replaced
 	}
-	own := s.replicator.held(now.keys)
-	if len(own) == 0 {
-		return true
+	now.keys = slices.DeleteFunc(now.keys, func(k registry.ZoneKey) bool { return k.State == registry.KeyStandby || k.State == registry.KeyRemoved })
+	if len(now.keys) == 0 {
+		return nil
 	}
-	ctx, cancel := s.peers.withTimeout(ctx, StatusTimeout, nodeID)
-	defer cancel()
-	theirs, err := s.peers.keysHeld(ctx, nodeID)
-	return err == nil && !slices.ContainsFunc(own, func(id string) bool { return !slices.Contains(theirs, id) })
+	holders, _ := s.replicator.AskHolders(ctx, &now, voters)
+	held := map[string][]string{}
+	for _, k := range now.keys {
+		for _, id := range holders[k.ID] {
+			held[id] = append(held[id], k.ID)
+		}
+	}
+	return held
 }
 
 // placeLeader hands over to a better placed voter if the time has come. The voters are ranked.
 func (s *Server) placeLeader(ctx context.Context, timer *moveTimer, voters []contender) {
 	settings := s.placement.get()
 	target := timer.look(time.Now(), s.nodeID, voters, settings.MoveAfter)
-	if target == "" || settings.Stay {
+	if target == "" {
 		return
 	}
 	order := contenderIDs(voters)
 	from, to := voters[slices.Index(order, s.nodeID)], voters[slices.Index(order, target)]
-	s.log.Info("handing leadership to a better placed voter", "to", target, "contacts", to.contacts, "own_contacts", from.contacts,
+	if settings.Stay && from.hasKeys {
+		return
+	}
+	s.log.Info("handing leadership to a better placed voter", "to", target, "lacks_keys", !from.hasKeys, "contacts", to.contacts, "own_contacts", from.contacts,
 		"priority", to.priority, "own_priority", from.priority,
 		"majority_ms", to.toMajority.Milliseconds(), "own_majority_ms", from.toMajority.Milliseconds())
 	if err := s.raft.TransferLeadership(ctx, target); err != nil && ctx.Err() == nil {

@@ -23,7 +23,9 @@ type contender struct {
 	// isFit says that the voter is healthy in every way. Only such a voter is ever better placed.
 	isFit bool
 	// keepsUp says that it answers the leader by Raft and is not far behind, so that it can take over.
-	keepsUp   bool
+	keepsUp bool
+	// keys are the keys in use that it has, and hasKeys says that they include all that a leader can have.
+	keys      []string
 	hasKeys   bool
 	isDiskLow bool
 	// contacts is the number of other voters that it is in contact with. It is 0 unless tellsContacts
@@ -33,6 +35,27 @@ type contender struct {
 	priority      uint32
 	// toMajority is the round trip to its nearest majority; 0 if that is not known.
 	toMajority time.Duration
+}
+
+// judgeKeys makes each voter unfit that lacks a key which a leader can have, the present leader too.
+// Those are the leader's keys, unless a fit voter in contact with a majority has them and more. So a
+// key that is lost, or only on a voter that cannot lead, counts against nobody.
+func judgeKeys(voters []contender, ofLeader []string) {
+	wanted := ofLeader
+	for _, c := range voters {
+		if c.isFit && isMajority(c.contacts, len(voters)) && c.hasAll(wanted) {
+			wanted = c.keys
+		}
+	}
+	for i := range voters {
+		c := &voters[i]
+		c.hasKeys = c.hasAll(wanted)
+		c.isFit = c.isFit && c.hasKeys
+	}
+}
+
+func (c contender) hasAll(keys []string) bool {
+	return !slices.ContainsFunc(keys, func(id string) bool { return !slices.Contains(c.keys, id) })
 }
 
 // isBetterThan reports whether c should lead rather than other. Often neither is better.

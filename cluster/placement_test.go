@@ -8,6 +8,8 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
+	"cadastre/registry"
+	"cadastre/store"
 	"cadastre/test/clustertest"
 )
 
@@ -137,6 +139,56 @@ func TestLeaderGoesWhereItCutsNoVoterOff(t *testing.T) {
 			t.Errorf("%s: the voters are ranked as %+v, want %s first", tt.name, voters, tt.want)
 		}
 	}
+}
+
+func TestKeysDecideBeforeContactAndDistance(t *testing.T) {
+	voter := func(id string, contacts, ms int, keys ...string) contender {
+		c := inContact(placed(id, 0, ms), contacts)
+		c.keys = keys
+		return c
+	}
+	unready := voter("a", 2, 80, "ksk", "zsk")
+	unready.isFit = false
+	for _, tt := range []struct {
+		name         string
+		leader, a, b contender
+		want         string
+	}{
+		{"the leader has no keys", voter("L", 2, 10), voter("a", 2, 20), voter("b", 1, 150, "ksk", "zsk"), "b"},
+		{"it lacks one", voter("L", 2, 10, "ksk"), voter("a", 2, 150, "ksk", "zsk"), voter("b", 2, 80, "ksk", "zsk"), "b"},
+		{"it alone has all", voter("L", 1, 150, "ksk", "zsk"), voter("a", 2, 10, "zsk"), voter("b", 1, 10), ""},
+		{"their holder is cut off", voter("L", 1, 80), voter("a", 0, 10, "ksk", "zsk"), voter("b", 1, 80), ""},
+		{"their holder is not ready", voter("L", 2, 150), unready, voter("b", 2, 80), "b"},
+		{"one is lost, and contact decides", voter("L", 1, 80, "zsk"), voter("a", 2, 80, "zsk"), voter("b", 1, 80, "zsk"), "a"},
+		{"all are lost, and distance decides", voter("L", 2, 150), voter("a", 2, 150), voter("b", 2, 80), "b"},
+		{"no key is given up for another", voter("L", 2, 150, "zsk"), voter("a", 2, 10, "ksk"), voter("b", 2, 80, "zsk"), "b"},
+	} {
+		voters := []contender{tt.leader, tt.a, tt.b}
+		judgeKeys(voters, tt.leader.keys)
+		rank(voters)
+		var timer moveTimer
+		start := time.Now()
+		timer.look(start, "L", voters, time.Minute)
+		if got := timer.look(start.Add(time.Minute), "L", voters, time.Minute); got != tt.want {
+			t.Errorf("%s: leadership goes to %q, want %q", tt.name, got, tt.want)
+		}
+	}
+}
+
+// n1 leads and is meant to stay. Only n3 has the active key, and only n1 one that stands by.
+func TestLeaderWithoutKeysHandsOver(t *testing.T) {
+	t.Parallel() // it waits most of the time
+	c, key := signedFakeCluster(t, func(tx *store.Tx) {
+		tx.PutZoneKey(&registry.ZoneKey{TLD: "example", ID: "0b", Role: registry.KeyCSK, Algorithm: 13, PublicKey: make([]byte, 64), State: registry.KeyStandby})
+	})
+	c.nodes["n3"].keys.set(key.ID, true)
+	c.nodes["n1"].keys.set("0b", true)
+	c.rafts["n1"].handsOver = true
+	for id, n := range c.nodes {
+		n.server.SetPlacement(PlacementSettings{MoveAfter: 100 * time.Millisecond, Stay: true})
+		clustertest.Background(t, "placement of "+id, n.server.RunPlacement)
+	}
+	clustertest.Eventually(t, "n3 leads", c.rafts["n3"].IsLeader)
 }
 
 // Whatever the layout, measurements that are off by up to 5 % never bring a leader back.

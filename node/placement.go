@@ -20,7 +20,7 @@ const (
 type LeaderConfig struct {
 	Priority  uint32   `toml:"priority,omitempty" doc:"Among the healthy voters that are in contact with the most others, one with the highest priority leads. Round trips decide between voters of the same priority."`
 	MoveAfter Duration `toml:"move_after,omitempty" zero:"1m" range:"at least 1s" doc:"This node hands leadership over once another voter has been healthy and better placed for this long."`
-	Stay      bool     `toml:"stay,omitempty" doc:"If true, this node does not hand leadership over to a better placed voter. It still hands over if it lacks contact with a majority of the voters."`
+	Stay      bool     `toml:"stay,omitempty" doc:"If true, this node does not hand leadership over to a better placed voter. It still hands over if it lacks DNSSEC keys, or contact with a majority of the voters."`
 }
 
 func (c *Config) validatePlacement() error {

@@ -108,6 +108,10 @@ func CannotSign(s *RolloverInput) string {
 }
 
 func (p *planner) missingKeyProblem(k *registry.ZoneKey) Problem {
+	if p.Lost != nil && !p.Lost(k.ID) {
+		next := newStep("transfer-leader", "find a voter that has it (cadastre key list %s), and run: cadastre cluster transfer-leader NODE", p.TLD.Name)
+		return next.about(k, "the private half of %s key %d is not on the leader", k.State, k.Tag)
+	}
 	next := newStep("give-up", "%s", RecoveryAdvice(p.TLD, p.Keys, k))
 	if k.State == registry.KeyActive {
 		next = p.stepForLostKey()
