@@ -319,7 +319,7 @@ observers: test-program ## Status must explain what Unbound and a registrar see 
 	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-count 1 -run '^TestObservers' ./test/e2e -observer-seed $$seed)
 
 .PHONY: cuts
-cuts: test-program ## Close ports in every way among three voters, and in 30 ways among five from the first of the SEEDS on; needs root on Linux.
+cuts: test-program ## Close ports in every way among three voters, and in 30 ways among five from the first of the SEEDS on, and let links flap and lose packets; needs root on Linux.
 	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; \
 	  $(call go-test,-count 1 -run '^TestCutsOf' -parallel $$(($(PROCESSORS) * 2)) ./test/faults -cut-seed $$seed)
 

@@ -13,6 +13,7 @@ import (
 
 	"cadastre/cluster/health"
 	"cadastre/internal/devcluster"
+	"cadastre/internal/pause"
 	"cadastre/test/bench/load"
 )
 
@@ -24,9 +25,8 @@ var (
 const (
 	// longestPause is what the third promise allows.
 	longestPause = 2 * time.Minute
-	// steadyFor is how long a node must take changes without a failure. It is longer than a session
-	// waits for an answer.
-	steadyFor = 10 * time.Second
+	// minSteadyFor is longer than a session waits for an answer.
+	minSteadyFor = 10 * time.Second
 	// cutPace keeps the load low enough for several clusters at once.
 	cutPace = 500 * time.Millisecond
 )
@@ -100,6 +100,65 @@ func TestCutsOfFive(t *testing.T) {
 	}
 }
 
+// TestCutsOfUnsteadyLinks has one link of the leader, or both, flap or lose packets. Two voters must
+// take changes for longer than a whole flap lasts.
+func TestCutsOfUnsteadyLinks(t *testing.T) {
+	t.Parallel()
+	for name, fault := range map[string]unsteadyFault{
+		"one link flaps every 20 s":   {others: "a", percent: 100, flapsEvery: 20 * time.Second},
+		"the leader flaps every 5 s":  {others: "ab", percent: 100, flapsEvery: 5 * time.Second},
+		"one link loses 30 percent":   {others: "a", percent: 30},
+		"one link loses 70 percent":   {others: "a", percent: 70},
+		"the leader loses 30 percent": {others: "ab", percent: 30},
+		"the leader loses 70 percent": {others: "ab", percent: 70},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			trial := beginTrial(t, Config{Layout: Layout{Voters: 3}})
+			trial.steadyFor = 45 * time.Second
+			stop := trial.unsettle(fault)
+			defer stop()
+			trial.awaitChanges(2)
+			stop()
+			trial.end()
+		})
+	}
+}
+
+// unsteadyFault loses packets between the first leader and the voters of some roles.
+type unsteadyFault struct {
+	others  string
+	percent int
+	// flapsEvery is how long the fault lasts, and then how long it pauses. If it is 0, it never pauses.
+	flapsEvery time.Duration
+}
+
+// unsettle begins the fault, and returns the function that stops its flapping.
+func (p *cutTrial) unsettle(fault unsteadyFault) (stop func()) {
+	var others []string
+	for _, role := range fault.others {
+		others = append(others, p.ids[string(role)])
+	}
+	lose := func() error { return p.c.LosePackets(fault.percent, p.ids["L"], others...) }
+	mend := func() error { return p.c.ClosePorts() }
+	p.t.Logf("fault %+v among %v", fault, p.ids)
+	p.faultAt = time.Now()
+	must(p.t, lose())
+	ctx, cancel := context.WithCancel(p.t.Context())
+	var flapping sync.WaitGroup
+	flapping.Go(func() {
+		for i := 0; fault.flapsEvery > 0 && pause.For(ctx, fault.flapsEvery) == nil; i++ {
+			if err := []func() error{mend, lose}[i%2](); err != nil {
+				p.t.Error(err)
+			}
+		}
+	})
+	return func() {
+		cancel()
+		flapping.Wait()
+	}
+}
+
 func playCut(t *testing.T, cfg Config, k cut, needed int) {
 	trial := beginTrial(t, cfg)
 	trial.close(k)
@@ -129,6 +188,8 @@ type cutTrial struct {
 	cut cut
 	// faultAt is when the latest fault began.
 	faultAt time.Time
+	// steadyFor is how long a node must take changes without a failure.
+	steadyFor time.Duration
 }
 
 func beginTrial(t *testing.T, cfg Config) *cutTrial {
@@ -136,7 +197,7 @@ func beginTrial(t *testing.T, cfg Config) *cutTrial {
 		t.Skipf("SKIPPED: %v", err)
 	}
 	c := startCluster(t, cfg)
-	trial := &cutTrial{t: t, c: c, registrar: load.NewRegistrar(c.Info()), ids: map[string]string{}}
+	trial := &cutTrial{t: t, c: c, registrar: load.NewRegistrar(c.Info()), ids: map[string]string{}, steadyFor: minSteadyFor}
 	trial.registrar.Pace = cutPace
 	var stopHistory func()
 	trial.history, stopHistory = recordHistory(trial.registrar, c.Info(), cutPace)
@@ -181,9 +242,9 @@ func (p *cutTrial) awaitChanges(needed int) (leader string) {
 	p.t.Helper()
 	running := slices.DeleteFunc(roles(len(p.ids)), func(role string) bool { return p.c.IsDown(p.ids[role]) })
 	var steady []string
-	patience := time.Until(p.faultAt.Add(longestPause + steadyFor))
+	patience := time.Until(p.faultAt.Add(longestPause + p.steadyFor))
 	must(p.t, eventually(p.t.Context(), patience, "changes", func(ctx context.Context) error {
-		steady = slices.DeleteFunc(slices.Clone(running), func(role string) bool { return !p.history.isSteady(p.ids[role], p.faultAt) })
+		steady = slices.DeleteFunc(slices.Clone(running), func(role string) bool { return !p.history.isSteady(p.ids[role], p.faultAt, p.steadyFor) })
 		if len(steady) < needed {
 			return fmt.Errorf("they go only through %v", steady)
 		}
@@ -198,13 +259,13 @@ func (p *cutTrial) awaitChanges(needed int) (leader string) {
 		}
 		return nil
 	}))
-	p.t.Logf("%s after the fault, %s leads, and changes have gone through %v for %s", time.Since(p.faultAt).Round(time.Second), leader, steady, steadyFor)
+	p.t.Logf("%s after the fault, %s leads, and changes have gone through %v for %s", time.Since(p.faultAt).Round(time.Second), leader, steady, p.steadyFor)
 	return leader
 }
 
 // isSteady reports whether writes through the node that were sent after an instant have been done for
 // steadyFor, with none since then that lacks an answer.
-func (h *history) isSteady(node string, after time.Time) bool {
+func (h *history) isSteady(node string, after time.Time, steadyFor time.Duration) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	var first, last time.Time

@@ -3,7 +3,6 @@ package faults
 import (
 	"errors"
 	"fmt"
-	"strings"
 )
 
 // Port is a port on which the nodes of a Cluster call each other.
@@ -26,21 +25,35 @@ type ClosedCall struct {
 // and let all else pass. Unlike after Cut, the node can still call those that cannot call it. It
 // replaces the earlier rules, so that without arguments it opens all ports. It needs the program nft.
 func (c *Cluster) ClosePorts(calls ...ClosedCall) error {
+	rules := map[string]string{}
+	for _, call := range calls {
+		for _, port := range call.Ports {
+			rules[call.To] += fmt.Sprintf("ip saddr %s meta l4proto { tcp, udp } th dport %d drop; ", c.Address(call.From), port)
+		}
+	}
+	return c.setFirewalls(rules)
+}
+
+// LosePackets drops a share of the packets between one node and each of the others, in both directions.
+// They are dropped on arrival, so that the sender learns nothing. It replaces the rules as ClosePorts does.
+func (c *Cluster) LosePackets(percent int, id string, others ...string) error {
+	const rule = "ip saddr %s numgen random mod 100 <= %d drop; " // nft refuses a comparison with 100
+	rules := map[string]string{}
+	for _, other := range others {
+		rules[id] += fmt.Sprintf(rule, c.Address(other), percent-1)
+		rules[other] += fmt.Sprintf(rule, c.Address(id), percent-1)
+	}
+	return c.setFirewalls(rules)
+}
+
+// setFirewalls gives each node its rules for arriving packets.
+func (c *Cluster) setFirewalls(rules map[string]string) error {
 	if err := requireTools("nft"); err != nil {
 		return err
 	}
 	var errs []error
 	for _, node := range c.info.Nodes {
-		var rules strings.Builder
-		for _, call := range calls {
-			if call.To != node.ID {
-				continue
-			}
-			for _, port := range call.Ports {
-				fmt.Fprintf(&rules, "ip saddr %s meta l4proto { tcp, udp } th dport %d drop; ", c.Address(call.From), port)
-			}
-		}
-		table := fmt.Sprintf("flush ruleset; table ip calls { chain input { type filter hook input priority 0; %s}; }", &rules)
+		table := fmt.Sprintf("flush ruleset; table ip calls { chain input { type filter hook input priority 0; %s}; }", rules[node.ID])
 		errs = append(errs, tool(c.net.within(node.ID, "nft", table)...))
 	}
 	return errors.Join(errs...)
