@@ -20,6 +20,9 @@ import (
 // defaultTTL is that of records before which the file names none. Nothing rests on it: an imported zone gets the TTLs of its policy.
 const defaultTTL = 3600
 
+// maxReasonChars bounds a message of the parser, which quotes a whole word. The longest name fits.
+const maxReasonChars = 400
+
 // Record is a record of a zone file. Only those that a TLD can publish, and the serial, are read to the end.
 type Record struct {
 	Line  int // the last one of the record
@@ -76,6 +79,7 @@ type lineReader struct {
 	isMid bool
 	err   error
 	added int // of finalNewlines
+	entry entry
 	transfer
 }
 
@@ -84,7 +88,7 @@ func (l *lineReader) ReadByte() (byte, error) {
 	if !l.isMid {
 		l.beginLine()
 	}
-	c, err := l.from.ReadByte()
+	c, err := l.next()
 	switch {
 	case errors.Is(err, io.EOF) && l.added < finalNewlines:
 		l.added++
@@ -122,6 +126,8 @@ func NewScanner(r io.Reader, origin registry.DomainName) *Scanner {
 func (s *Scanner) Next() (*Record, error) {
 	rr, ok := s.parser.Next()
 	switch {
+	case s.lines.entry.isTooLong():
+		return nil, &SyntaxError{Line: s.lines.entry.linesBefore + 1, Reason: errLongEntry.Error()}
 	case ok:
 		s.lines.noteRecord(rr)
 		r, err := RecordOf(rr)
@@ -147,6 +153,7 @@ func (s *Scanner) wrong(reason string, args ...any) error {
 // reasonOf leaves out where the parser says that it is, which the line says too.
 func reasonOf(err error) string {
 	reason, _, _ := strings.Cut(strings.TrimPrefix(err.Error(), "dns: "), " at line: ")
+	reason = fmt.Sprintf("%.*s", maxReasonChars, reason)
 	if strings.HasPrefix(reason, "bad owner name") || strings.HasPrefix(reason, "bad origin") {
 		reason += "; relative names need an origin: write $ORIGIN into the file, or say which TLD it is of"
 	}

@@ -203,3 +203,25 @@ func TestEachWithoutProofs(t *testing.T) {
 		t.Error("a record that is cut short was accepted")
 	}
 }
+
+func TestALineOfAZoneFileIsLimited(t *testing.T) {
+	const record = "one 60 NS ns.a.test.\n"
+	lines := strings.Repeat(strings.Repeat("x", 99)+"\n", 3000)
+	for _, long := range []string{
+		strings.Repeat("x", 300_000), ";" + strings.Repeat("x", 300_000), "two TXT (" + lines + ")", `two TXT "` + lines + `"`, "key 0 ANY TSIG (" + lines + ")",
+	} {
+		scanner := zone.NewScanner(strings.NewReader(record+long+"\n"+record), "example")
+		_, first := scanner.Next()
+		_, err := scanner.Next()
+		if first != nil || err == nil || !strings.Contains(err.Error(), "line 2: the line, with those that continue it, is longer than 256 KiB") {
+			t.Errorf("%.20s: %v, %.200v", long, first, err)
+		}
+	}
+	comments := strings.Repeat(`; ( " `+strings.Repeat("x", 93)+"\n", 3000)
+	scanner := zone.NewScanner(strings.NewReader(`two TXT "(\"" ( "a" )`+"\n"+comments+record), "example")
+	for range 2 {
+		if _, err := scanner.Next(); err != nil {
+			t.Error(err)
+		}
+	}
+}

@@ -42,7 +42,7 @@ func (l *lineReader) beginLine() {
 // skipRecord reads up to the end of a record, which may continue over lines within brackets.
 func (l *lineReader) skipRecord() {
 	for isOpen := false; ; {
-		c, err := l.from.ReadByte()
+		c, err := l.next()
 		switch {
 		case err != nil:
 			l.err = err
