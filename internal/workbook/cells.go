@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 )
 
 // This file notes in the first pass what Excelize does not tell of a cell, or tells wrongly.
@@ -25,6 +26,8 @@ type Doubt struct {
 	Unstruck string
 	// LacksResult is set for a formula that was never calculated. Its text is "0".
 	LacksResult bool
+	// IsBroken is set if the text has half of a character that is written as two escapes.
+	IsBroken bool
 }
 
 // notedCell has a value that replaces that of Excelize, a doubt, or both.
@@ -92,7 +95,12 @@ func (r *layoutReader) lacksResult() bool {
 // has any, and length is the least that Excelize must give for it.
 func (r *layoutReader) noteCell(text richText, length int) error {
 	noted := notedCell{row: int32(r.row), column: int32(r.column), value: r.cell.ownValue()}
+	if text.hasHalves() {
+		noted.value = text.whole()
+	}
 	switch {
+	case strings.ContainsRune(noted.value, utf8.RuneError):
+		noted.doubt = &Doubt{IsBroken: true}
 	case r.lacksResult():
 		noted.value = "0"
 		noted.doubt = &Doubt{LacksResult: true}
@@ -101,7 +109,7 @@ func (r *layoutReader) noteCell(text richText, length int) error {
 		if hasStruck {
 			noted.doubt = &Doubt{IsStruck: true, Unstruck: rest}
 		}
-	case r.cell.style.isStruck && length > 0:
+	case r.cell.style.isStruck && (length > 0 || text.hasHalves()):
 		noted.doubt = &Doubt{IsStruck: true}
 	}
 	if noted.value == "" && length > 0 {

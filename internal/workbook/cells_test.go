@@ -92,9 +92,9 @@ func TestTheMainPartMayHaveAnotherName(t *testing.T) {
 
 // Large texts go through temporary files, of which one here loses its end, as on a full disk.
 func TestLostTextsStopTheReading(t *testing.T) {
-	long := strings.Repeat("x", 1_200_000)
-	parts := book(oneRow(`<c t="s"><v>1</v></c>`))
-	parts["xl/sharedStrings.xml"] = `<sst ` + mainSpace + `><si><t>` + long + `</t></si><si><t>last</t></si></sst>`
+	long := strings.Repeat("x", 400_000)
+	parts := book(oneRow(`<c t="s"><v>3</v></c>`))
+	parts["xl/sharedStrings.xml"] = `<sst ` + mainSpace + `>` + strings.Repeat(`<si><t>`+long+`</t></si>`, 3) + `<si><t>last</t></si></sst>`
 	tempDir := t.TempDir()
 	sheet, err := workbook.Open(t.Context(), save(t, parts), "", tempDir)
 	require(t, err)

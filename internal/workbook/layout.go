@@ -44,6 +44,7 @@ type layoutReader struct {
 	// isUncalculated is set if the workbook asks to be calculated when it is opened.
 	isUncalculated bool
 	row, column    int
+	rowBytes       int
 	isHidden       bool
 	cell           cell
 	// element is the name of the innermost one that is open, or "" once that has ended.
@@ -118,6 +119,7 @@ func (r *layoutReader) beginRow(element xml.StartElement) error {
 	}
 	r.row = row
 	r.column = 0
+	r.rowBytes = 0
 	r.isHidden = isTrue(attribute(element, "hidden"))
 	return nil
 }
@@ -130,7 +132,9 @@ func (r *layoutReader) beginCell(element xml.StartElement) error {
 	}
 	name := attribute(element, "r")
 	if name == "" {
-		r.column++
+		if r.column++; r.column > excelize.MaxColumns {
+			return damaged(fmt.Errorf("row %d has more than %d cells", r.row, excelize.MaxColumns))
+		}
 		return nil
 	}
 	column, _, err := excelize.CellNameToCoordinates(name)
@@ -160,12 +164,22 @@ func (r *layoutReader) endCell() error {
 		if err != nil || index < 0 || index >= len(r.texts.lengths) {
 			return damaged(fmt.Errorf("the text of cell %s is missing", cellName(r.column, r.row)))
 		}
-		return r.noteCell(r.texts.withFonts[index], int(r.texts.lengths[index]))
+		length := int(r.texts.lengths[index])
+		return cmp.Or(r.countBytes(length), r.noteCell(r.texts.special[index], length))
 	case c.inline.text != nil:
-		return r.noteCell(c.inline.text, min(1, c.inline.text.shortestLength()))
+		length := c.inline.text.shortestLength()
+		return cmp.Or(r.countBytes(length), r.noteCell(c.inline.text, min(1, length)))
 	default:
-		return r.noteCell(nil, min(1, len(strings.TrimSpace(c.value))))
+		return cmp.Or(r.countBytes(len(c.value)), r.noteCell(nil, min(1, len(strings.TrimSpace(c.value)))))
 	}
+}
+
+// countBytes adds a value to its row.
+func (r *layoutReader) countBytes(length int) error {
+	if r.rowBytes += length; r.rowBytes > maxRowBytes {
+		return fmt.Errorf("row %d has more than %d MiB, which is the limit: shorten its cells", r.row, maxRowBytes>>20)
+	}
+	return nil
 }
 
 func cellName(column, row int) string {

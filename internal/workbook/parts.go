@@ -43,12 +43,15 @@ func (p parts) open(name string) (io.ReadCloser, error) {
 }
 
 func (p parts) decode(name string, into any) error {
+	if part := p.find(name); part != nil && part.UncompressedSize64 > maxWholePartBytes {
+		return fmt.Errorf("%.80s unpacks to more than %d MiB, which is the limit: save the sheet as CSV", name, maxWholePartBytes>>20)
+	}
 	content, err := p.open(name)
 	if err != nil {
 		return damaged(err)
 	}
 	defer func() { _ = content.Close() }() // only read
-	err = xml.NewDecoder(content).Decode(into)
+	err = newDecoder(name, content).Decode(into)
 	if err != nil {
 		return damaged(err)
 	}
@@ -65,7 +68,7 @@ func (p parts) eachToken(ctx context.Context, name string, fn func(xml.Token) er
 		return damaged(err)
 	}
 	defer func() { _ = content.Close() }() // only read
-	decoder := xml.NewDecoder(content)
+	decoder := newDecoder(name, content)
 	for ctx.Err() == nil {
 		token, err := decoder.Token()
 		if errors.Is(err, io.EOF) {
@@ -140,20 +143,24 @@ type relation struct {
 	Target string `xml:"Target,attr"`
 }
 
+func relationsPath(of string) string {
+	dir, name := path.Split(of)
+	return dir + "_rels/" + name + ".rels"
+}
+
 // relations returns those of a part, or with "" those of the archive. Their targets are whole paths.
 func (p parts) relations(of string) ([]relation, error) {
 	var list struct {
 		Relations []relation `xml:"Relationship"`
 	}
-	dir, name := path.Split(of)
-	err := p.decode(dir+"_rels/"+name+".rels", &list)
+	err := p.decode(relationsPath(of), &list)
 	if err != nil {
 		return nil, err
 	}
 	for i, r := range list.Relations {
 		target, isAbsolute := strings.CutPrefix(r.Target, "/")
 		if !isAbsolute {
-			target = path.Join(dir, target)
+			target = path.Join(path.Dir(of), target)
 		}
 		list.Relations[i].Target = target
 	}

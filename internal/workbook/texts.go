@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf16"
 )
 
 // run is a part of a text that has one font.
@@ -24,7 +25,7 @@ func (t richText) shortestLength() int {
 	length := 0
 	for _, part := range t {
 		if strings.Contains(part.text, "_x") {
-			part.text = escapedCharacter.ReplaceAllString(part.text, "")
+			part.text = escapedCharacters.ReplaceAllString(part.text, "")
 		}
 		length += len(part.text)
 	}
@@ -48,13 +49,36 @@ func (t richText) hasFonts() bool {
 	return slices.ContainsFunc(t, func(part run) bool { return part.hasFont })
 }
 
-// escapedCharacter matches one that XML cannot hold (ECMA-376 part 1, section 22.9.2.19).
-var escapedCharacter = regexp.MustCompile(`_x[0-9A-Fa-f]{4}_`)
+// hasHalves reports whether the text has a character as two escapes, which Excelize drops.
+func (t richText) hasHalves() bool {
+	return slices.ContainsFunc(t, func(part run) bool { return strings.Contains(part.text, "_x") && escapedHalf.MatchString(part.text) })
+}
 
+// whole returns the text with what is struck out.
+func (t richText) whole() string {
+	var text strings.Builder
+	for _, part := range t {
+		text.WriteString(part.text)
+	}
+	return unescape(text.String())
+}
+
+var (
+	// escapedCharacters matches some that XML cannot hold (ECMA-376 part 1, section 22.9.2.19), in UTF-16.
+	escapedCharacters = regexp.MustCompile(`(_x[0-9A-Fa-f]{4}_)+`)
+	// escapedHalf matches a surrogate.
+	escapedHalf = regexp.MustCompile(`_x[Dd][89A-Fa-f][0-9A-Fa-f]{2}_`)
+)
+
+// unescape gives utf8.RuneError for half a character.
 func unescape(text string) string {
-	return escapedCharacter.ReplaceAllStringFunc(text, func(escape string) string {
-		code, _ := strconv.ParseUint(escape[2:6], 16, 16) // the pattern allows no error
-		return string(rune(code))
+	return escapedCharacters.ReplaceAllStringFunc(text, func(escapes string) string {
+		var units []uint16
+		for digits := range strings.FieldsFuncSeq(escapes, func(c rune) bool { return c == '_' || c == 'x' }) {
+			unit, _ := strconv.ParseUint(digits, 16, 16) // the pattern allows no error
+			units = append(units, uint16(unit))
+		}
+		return string(utf16.Decode(units))
 	})
 }
 
@@ -101,12 +125,12 @@ func isOn(value string) bool { return value != "0" && value != "false" }
 // sharedTexts describes those that cells refer to by number.
 type sharedTexts struct {
 	lengths []int32
-	// withFonts has the few that have fonts of their own.
-	withFonts map[int]richText
+	// special has the few that have fonts of their own, or a character as two escapes.
+	special map[int]richText
 }
 
 func (p parts) readTexts(ctx context.Context) (*sharedTexts, error) {
-	texts := &sharedTexts{withFonts: map[int]richText{}}
+	texts := &sharedTexts{special: map[int]richText{}}
 	if p.find(textsPath) == nil {
 		return texts, nil
 	}
@@ -117,8 +141,8 @@ func (p parts) readTexts(ctx context.Context) (*sharedTexts, error) {
 		if !isEnd || end.Name.Local != "si" {
 			return nil
 		}
-		if current.text.hasFonts() {
-			texts.withFonts[len(texts.lengths)] = current.text
+		if current.text.hasFonts() || current.text.hasHalves() {
+			texts.special[len(texts.lengths)] = current.text
 		}
 		texts.lengths = append(texts.lengths, int32(current.text.shortestLength()))
 		current = textReader{}

@@ -94,7 +94,12 @@ func Open(ctx context.Context, path, name, tempDir string) (*Sheet, error) {
 	if err != nil {
 		return nil, fmt.Errorf("sheet %q: %w", chosen.name, err)
 	}
-	return openSheet(path, chosen.name, found, tempDir)
+	needed, err := book.copyNeeded(chosen.path, tempDir)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = os.Remove(needed) }() // Excelize has unpacked it by then
+	return openSheet(needed, chosen.name, found, tempDir)
 }
 
 // checkSize goes by the sizes that the archive states, which its reader holds each part to.
@@ -168,5 +173,8 @@ func openSheet(path, name string, found *layout, tempDir string) (*Sheet, error)
 }
 
 func damaged(err error) error {
+	if _, isLimit := errors.AsType[limitError](err); isLimit {
+		return err
+	}
 	return fmt.Errorf("the workbook is damaged (%w): open it in a spreadsheet program, and save it again", err)
 }

@@ -219,10 +219,64 @@ func TestTheUnpackedSizeIsLimited(t *testing.T) {
 }
 
 func TestLargePartsGoThroughTemporaryFiles(t *testing.T) {
-	long := strings.Repeat("x", 600_000)
-	parts := book(oneRow(`<c t="s"><v>2</v></c>`) + "<!--" + long + long + "-->")
-	parts["xl/sharedStrings.xml"] = `<sst ` + mainSpace + `><si><t>` + long + `</t></si><si><t>` + long + `</t></si><si><t>last</t></si></sst>`
+	long := strings.Repeat("x", 400_000)
+	parts := book(oneRow(`<c t="s"><v>3</v></c>`) + strings.Repeat("<!--"+long+"-->", 3))
+	parts["xl/sharedStrings.xml"] = `<sst ` + mainSpace + `>` + strings.Repeat(`<si><t>`+long+`</t></si>`, 3) + `<si><t>last</t></si></sst>`
 	wantText(t, parts, "\"last\"\n")
+}
+
+func TestCellsRowsAndNestingAreLimited(t *testing.T) {
+	long := strings.Repeat("x", 400_000)
+	deep := strings.Repeat("<a>", 101) + strings.Repeat("</a>", 101)
+	const sheet, texts = "xl/worksheets/sheet1.xml", "xl/sharedStrings.xml"
+	for _, c := range []struct{ part, old, replacement, want string }{
+		{sheet, "<t>a", "<t>" + long + long, "more than 512 KiB"},
+		{sheet, "<t>a", "<t>" + long + "</t><t>" + long, "more than 512 KiB"},
+		{sheet, "<row ", `<row a="` + long + long + `" `, "more than 512 KiB"},
+		{texts, "first", long + long, "more than 512 KiB"},
+		{sheet, "</row>", text("B1", long) + text("C1", long) + text("D1", long) + "</row>", "row 1 has more than 1 MiB"},
+		{sheet, "</row>", deep + "</row>", "nested more than 100 deep"},
+		{"xl/styles.xml", "<cellXfs>", deep + "<cellXfs>", "nested more than 100 deep"},
+		{"_rels/.rels", "</Relationships>", deep + "</Relationships>", "nested more than 100 deep"},
+	} {
+		parts := book(oneRow(text("A1", "a")))
+		parts[c.part] = strings.Replace(parts[c.part], c.old, c.replacement, 1)
+		_, err := read(t, save(t, parts), "")
+		if !strings.Contains(fmt.Sprint(err), c.want) || strings.Contains(fmt.Sprint(err), "damaged") {
+			t.Errorf("%s with %.20s: %.200v, want %q", c.part, c.replacement, err, c.want)
+		}
+	}
+}
+
+// The large parts have no content, so any attempt to unpack them would fail.
+func TestPicturesAreNotUnpackedAndStylesAreLimited(t *testing.T) {
+	parts := book(oneRow(text("A1", "a")))
+	got, err := read(t, save(t, parts, &zip.FileHeader{Name: "xl/media/image1.png", UncompressedSize64: 900 << 20}), "")
+	if got != "\"a\"\n" || err != nil {
+		t.Errorf("with a picture: %q, %v", got, err)
+	}
+	delete(parts, "xl/styles.xml")
+	_, err = read(t, save(t, parts, &zip.FileHeader{Name: "xl/styles.xml", UncompressedSize64: 33 << 20}), "")
+	if !strings.Contains(fmt.Sprint(err), "xl/styles.xml unpacks to more than 32 MiB") {
+		t.Error(err)
+	}
+}
+
+// U+20BB7 is D842 DFB7 in UTF-16.
+func TestACharacterMayBeTwoEscapes(t *testing.T) {
+	const escaped = "_xD842__xdfb7_田"
+	parts := book(oneRow(text("A1", escaped) + `<c t="s"><v>0</v></c><c t="str"><f>A1</f><v>` + escaped + `</v></c>` + text("D1", "_x005F_xD842_")))
+	parts["xl/sharedStrings.xml"] = strings.Replace(parts["xl/sharedStrings.xml"], "first", "_xD842__xDFB7_", 1)
+	wantText(t, parts, `"𠮷田","𠮷","𠮷田","_xD842_"`+"\n")
+
+	sheet, err := workbook.Open(t.Context(), save(t, book(oneRow(text("A1", "_xD842_田")))), "", t.TempDir())
+	require(t, err)
+	defer sheet.Close()
+	_, err = io.ReadAll(sheet)
+	require(t, err)
+	if doubt := sheet.TakeDoubts(1)[0]; doubt == nil || !doubt.IsBroken {
+		t.Errorf("half a character has the doubt %v", doubt)
+	}
 }
 
 // FuzzSheet requires every row to stay within its line.

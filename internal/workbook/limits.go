@@ -1,0 +1,110 @@
+package workbook
+
+import (
+	"archive/zip"
+	"bufio"
+	"encoding/xml"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+)
+
+// This file keeps memory bounded. Excelize gets only parts that have passed these limits.
+
+const (
+	// maxCellBytes bounds the XML of a cell, and of any other tag or text. The 32,767 characters
+	// that Excel allows in a cell fit even if each is written as an escape.
+	maxCellBytes = 512 << 10
+	// maxRowBytes bounds the values of a row, as it is bounded in a CSV file.
+	maxRowBytes = 1 << 20
+	// maxDepth bounds the nesting of elements. Spreadsheet programs need about a dozen levels.
+	maxDepth = 100
+	// maxWholePartBytes bounds a part that is read into memory: the styles, the list of sheets and
+	// the relations. The 65,000 styles that Excel allows fit.
+	maxWholePartBytes = 32 << 20
+)
+
+// limitError is a refusal because of a limit, which is no damage.
+type limitError struct{ error }
+
+// boundedTokens reads XML within maxCellBytes and maxDepth.
+type boundedTokens struct {
+	name    string
+	from    *bufio.Reader
+	decoder *xml.Decoder
+	// bytes were read since the last token outside a cell. cellDepth is that of the open cell, or 0.
+	bytes, depth, cellDepth int
+}
+
+// newDecoder returns one for the part of that name.
+func newDecoder(name string, content io.Reader) *xml.Decoder {
+	b := &boundedTokens{name: name, from: bufio.NewReader(content)}
+	b.decoder = xml.NewDecoder(b)
+	return xml.NewTokenDecoder(b)
+}
+
+// ReadByte is how the decoder reads.
+func (b *boundedTokens) ReadByte() (byte, error) {
+	if b.bytes++; b.bytes > maxCellBytes {
+		return 0, limitError{fmt.Errorf("a cell or another element of %.80s has more than %d KiB, which is the limit: shorten it", b.name, maxCellBytes>>10)}
+	}
+	return b.from.ReadByte()
+}
+
+// Read is what the decoder would use if there were no ReadByte.
+func (b *boundedTokens) Read(p []byte) (int, error) { return b.from.Read(p) }
+
+// Token implements xml.TokenReader.
+func (b *boundedTokens) Token() (xml.Token, error) {
+	if b.cellDepth == 0 {
+		b.bytes = 0
+	}
+	token, err := b.decoder.RawToken()
+	switch token := token.(type) {
+	case xml.StartElement:
+		if b.depth++; b.depth > maxDepth {
+			return nil, limitError{fmt.Errorf("%.80s is nested more than %d deep, which is the limit: save the sheet as CSV", b.name, maxDepth)}
+		}
+		if b.cellDepth == 0 && (token.Name.Local == "c" || token.Name.Local == "si") {
+			b.cellDepth = b.depth
+		}
+	case xml.EndElement:
+		if b.depth == b.cellDepth {
+			b.cellDepth = 0
+		}
+		b.depth--
+	}
+	return token, err
+}
+
+// copyNeeded writes a workbook with only the parts that a sheet needs into a temporary file, and
+// returns its path. Excelize would load all others into memory, such as pictures.
+func (p parts) copyNeeded(sheetPath, tempDir string) (string, error) {
+	book, err := p.readBook()
+	if err != nil {
+		return "", err
+	}
+	if p.find(relationsPath("")) != nil {
+		if _, err := p.relations(""); err != nil { // only for the limits
+			return "", err
+		}
+	}
+	f, err := os.CreateTemp(tempDir, "workbook-")
+	if err != nil {
+		return "", err
+	}
+	archive := zip.NewWriter(f)
+	names := []string{relationsPath(""), book.path, relationsPath(book.path), stylesPath, textsPath, sheetPath}
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+		if part := p.find(name); part != nil && err == nil {
+			err = archive.Copy(part)
+		}
+	}
+	err = errors.Join(err, archive.Close(), f.Close())
+	if err != nil {
+		return "", errors.Join(fmt.Errorf("copy the sheet to a temporary file: %w", err), os.Remove(f.Name()))
+	}
+	return f.Name(), nil
+}
