@@ -155,7 +155,7 @@ func (f *File) read(content []byte, o Options) error {
 	case o.Account != "" && compact(o.Account) == "":
 		return fmt.Errorf("the account %.40q is no IBAN or account number", o.Account)
 	case start == "": // A bank that writes no headings exports an empty file for an account without payments.
-		err = f.checkBalances(&table{options: o, currency: strings.ToUpper(o.Currency)}, nil)
+		err = f.readEmpty(o)
 	case !strings.HasPrefix(start, "<"):
 		err = f.readWithLayout(text, o)
 	case len(o.Columns) > 0 || o.Currency+o.DateOrder+o.DecimalMark+o.Opening+o.Closing+o.ClosingDay != "" || o.Unchecked:

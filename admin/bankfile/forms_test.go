@@ -191,3 +191,42 @@ func TestMistypedAccountIsRefused(t *testing.T) {
 		wantRefusal(t, err, "check digits")
 	}
 }
+
+func TestTheFirstAndLastRowsMayBeBalances(t *testing.T) {
+	const (
+		read    = "2027-01-04 500 0"
+		head    = "date;text;debit;credit\n"
+		payment = "2027-01-04;x;;5\n"
+		earlier = "2027-01-03;y;;2\n"
+	)
+	for _, c := range []struct{ text, opening, closing, want string }{
+		{head + ";Solde initial;;100\n" + payment + ";Solde final;;105", "", "", read},
+		{head + "Solde au 03/01/2027;;2;\n" + payment + "Solde final;;;3\n", "", "", read},
+		{head + ";;;100\n" + payment + ";;;105\n", "100", "105", read},
+		{head + ";;;105\n" + payment + ";;;100\n", "100", "105", read},
+		{head + ";;;107\n" + payment + earlier + ";;;100\n", "", "", read},
+		{head + "2027-01-03;Solde;;100\n" + payment + "2027-01-05;Solde;;105\n", "100", "105", read},
+		{"date;text;amount;balance\n2027-01-03;;;100\n2027-01-04;x;5;105\n2027-01-05;;;105\n", "", "", read},
+		{head + ";;;105\n" + payment + ";;;100\n", "", "", "the closing balance is 100.00"},
+		{head + ";;;100\n" + payment + ";;;107\n", "", "", "the closing balance is 107.00"},
+		{head + ";;;100\n" + payment, "", "", "line 2 has no date, and the table has no second balance"},
+		{head + "2027-01-03;;;100\n" + payment + "2027-01-05;;;105\n", "", "", "nothing shows that the table is whole"},
+		{head + payment + ";Total;;5\n", "100", "105", "line 3 is no payment, and its 5.00 is neither"},
+		{head + ";;;100\n" + payment + ";;;105\n" + earlier + ";;;107\n", "", "", "line 4: \"\" is no date"},
+		{"date;text;amount;balance\n;x;5;105\n2027-01-04;x;5;110\n", "", "", "line 2: \"\" is no date"},
+	} {
+		got := readOne(c.text, bankfile.Options{Currency: "EUR", Opening: c.opening, Closing: c.closing})
+		if !strings.Contains(got, c.want) {
+			t.Errorf("%q: %s, want %s", c.text, got, c.want)
+		}
+	}
+}
+
+func TestATypedBalanceWithThreeDecimalsIsNotTakenForThousands(t *testing.T) {
+	for opening, want := range map[string]string{"100.000": "could have decimals or thousands", "100,000": "2027-01-04 500 0", "100": "2027-01-04 500 0"} {
+		got := readOne("date;text;amount\n2027-01-04;x;5,000\n", bankfile.Options{Currency: "TND", DecimalMark: "comma", Opening: opening, Closing: "105"})
+		if !strings.Contains(got, want) {
+			t.Errorf("%s: %s", opening, got)
+		}
+	}
+}

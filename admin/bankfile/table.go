@@ -98,6 +98,10 @@ type table struct {
 	unmarked int
 	// firstDebit is the first debit as the table writes it, with or without a minus.
 	firstDebit int64
+	// ends are the opening and the closing balance, as far as they are known.
+	ends [2]movement
+	// mayHaveDatedBalances is set for a second reading, if the first and last rows do not fit as payments.
+	mayHaveDatedBalances bool
 }
 
 func openTable(text string, o Options) (*table, error) {
@@ -156,31 +160,85 @@ func (f *File) readTable(text string, o Options) error {
 	if err != nil {
 		return err
 	}
+	unread := *f
+	err = f.readRows(t, text)
+	if err == nil {
+		return nil
+	}
+	t, _ = openTable(text, o) // it has been opened before
+	t.mayHaveDatedBalances = true
+	if unread.readRows(t, text) != nil {
+		return err
+	}
+	*f = unread
+	return nil
+}
+
+func (f *File) readEmpty(o Options) error {
+	t := &table{options: o, currency: strings.ToUpper(o.Currency)}
+	if err := f.findEnds(t, [2]*row{}); err != nil {
+		return err
+	}
+	return f.checkBalances(t, nil)
+}
+
+func (f *File) readRows(t *table, text string) error {
+	first, err := t.nextRow()
+	if err != nil {
+		return err
+	}
 	var movements []movement
-	for {
-		cells, line, err := t.Next()
-		if errors.Is(err, io.EOF) {
-			break
-		}
+	var ends [2]*row
+	for current := first; current != nil; {
+		next, err := t.nextRow()
 		if err != nil {
 			return err
 		}
-		m, err := f.readRow(t, cells)
-		if err != nil {
-			return fmt.Errorf("line %d: %w", line, err)
+		switch {
+		case current == first && t.isBalance(current.cells):
+			ends[0] = current
+		case next == nil && t.isBalance(current.cells):
+			ends[1] = current
+		default:
+			m, err := f.readRow(t, current.cells)
+			if err != nil {
+				return fmt.Errorf("line %d: %w", current.line, err)
+			}
+			if m != nil {
+				m.line = current.line
+				movements = append(movements, *m)
+			}
 		}
-		if m != nil {
-			m.line = line
-			movements = append(movements, *m)
-		}
+		current = next
 	}
-	if !strings.HasSuffix(text, "\n") && !strings.HasSuffix(text, "\r") && (o.Opening == "" || o.Closing == "") {
+	if t.mayHaveDatedBalances && slices.Contains(ends[:], nil) {
+		return errors.New("a row that looks like a payment is a balance only together with the other balance")
+	}
+	if err := f.findEnds(t, ends); err != nil {
+		return err
+	}
+	if !strings.HasSuffix(text, "\n") && !strings.HasSuffix(text, "\r") && !t.hasBothEnds() {
 		return errors.New("the last line has no line break, so the file may be cut off: give the opening and the closing balance to show that it is whole")
 	}
-	if t.unmarked > 0 && (o.Opening == "" || o.Closing == "") {
+	if t.unmarked > 0 && !t.hasBothEnds() {
 		f.note("Rows with neither an id nor a balance: %d. An equal row of the same day in another file counts as the same payment, so export whole days.", t.unmarked)
 	}
 	return f.checkBalances(t, movements)
+}
+
+// row is one of a table, with its line.
+type row struct {
+	cells []string
+	line  int
+}
+
+// nextRow returns nil after the last.
+func (t *table) nextRow() (*row, error) {
+	cells, line, err := t.Next()
+	if errors.Is(err, io.EOF) {
+		return nil, nil
+	}
+	return &row{cells, line}, err
 }
 
 func (t *table) value(cells []string, field string) string {
@@ -275,26 +333,14 @@ func (t *table) debit(milli int64) (int64, error) {
 
 // checkBalances checks the running balance through the rows, which may be in either order of time.
 // A table that has lost rows at either end is still consistent, so only the opening and closing
-// balances in the options can show that it is complete.
+// balances can show that it is complete.
 func (f *File) checkBalances(t *table, movements []movement) error {
 	o := t.options
 	closingDay, err := f.closingDay(t)
 	if err != nil {
 		return err
 	}
-	var ends [2]movement
-	for i, text := range []string{o.Opening, o.Closing} {
-		if text != "" {
-			milli, err := parseAmount(text, t.currency, o.DecimalMark)
-			if err != nil { // A person typed this balance, perhaps with another decimal mark than the bank's.
-				milli, err = parseAmount(text, t.currency, "")
-			}
-			if err != nil {
-				return fmt.Errorf("the opening or closing balance: %w", err)
-			}
-			ends[i] = movement{balance: milli, hasBalance: true}
-		}
-	}
+	ends := t.ends
 	opening, closing, err := balancesAround(slices.Concat(ends[:1], movements, ends[1:]), t.currency)
 	if err != nil {
 		slices.Reverse(movements)
@@ -305,7 +351,7 @@ func (f *File) checkBalances(t *table, movements []movement) error {
 	}
 	hasColumn := slices.ContainsFunc(movements, func(m movement) bool { return m.hasBalance })
 	switch {
-	case o.Opening != "" && o.Closing != "":
+	case t.hasBothEnds():
 		f.noteBalances("The table", opening, closing, oneLine(t.currency, 3))
 	case !o.Unchecked || (!hasColumn && o.Opening+o.Closing != ""):
 		return errors.New("nothing shows that the table is whole: give both the opening and the closing balance from the bank's statement, or accept the file unchecked")
@@ -332,7 +378,7 @@ func (f *File) checkBalances(t *table, movements []movement) error {
 // day. The payment makes the table extend to that day, even if the day has no rows.
 func (f *File) closingDay(t *table) ([]payment, error) {
 	o := t.options
-	hasBalances := o.Opening != "" && o.Closing != ""
+	hasBalances := t.hasBothEnds()
 	switch {
 	case o.ClosingDay == "" && hasBalances && len(f.payments) == 0:
 		f.note("Warning: the table has no payments, so nothing tells the day of its balances, and they are not recorded. Give the day with --closing-day.")
