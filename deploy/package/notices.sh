@@ -18,7 +18,7 @@ echo "Cadastre contains the following third-party software and data, under the t
 echo "The source code of each Go module is available at the address that is its name."
 notice "The Go standard library and runtime" "$("$go" env GOROOT)/LICENSE"
 notice "IBM Plex fonts" internal/webstyle/OFL.txt
-notice "Data about countries from the Unicode CLDR" cmd/cadastre/registryfile/LICENSE-CLDR.txt
+notice "Data about countries and months from the Unicode CLDR" cmd/cadastre/registryfile/LICENSE-CLDR.txt
 echo "$list" | while read -r path version dir; do
 	files=$(cd "$dir" && find . -type f ! -name '*.go' ! -path '*/testdata/*' \
 		\( -iname 'LICEN[CS]E*' -o -iname 'COPYING*' -o -iname 'NOTICE*' -o -name PATENTS \) | sort)

@@ -112,6 +112,7 @@ func (m *importer) loseNamed(loss core.ImportLoss, of *record, format string, ar
 	text := fmt.Sprintf(format, args...)
 	name := string(loss)
 	switch {
+	case of != nil && of.isTrial:
 	case name == "":
 		m.report(findingLoss, of, format, text)
 	case slices.Contains(m.accepted, name):

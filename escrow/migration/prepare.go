@@ -37,6 +37,7 @@ func (m *importer) prepare(r *record) {
 	switch r.kind() {
 	case registry.KindRegistrar:
 		public := r.GetRegistrar().GetPublic()
+		m.readAddressCells(r, public.CountryCode, public.PostalCode)
 		m.preparePhones(r, public.Phone, public.Fax, public.AbusePhone)
 		return
 	case registry.KindDomain:

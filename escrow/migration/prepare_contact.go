@@ -34,6 +34,7 @@ func (m *importer) prepareContact(r *record) {
 		m.requireValue(r, "name", &p.Name)
 		m.requireValue(r, "city", &p.City)
 		m.requireValue(r, "country_code", &p.CountryCode)
+		m.readAddressCells(r, &p.CountryCode, &p.PostalCode)
 		if len(p.GetCountryCode()) > 2 {
 			r.fail("country_code", p.GetCountryCode(), "two letters; for tables the map can translate it, under [values.country_code]")
 		}

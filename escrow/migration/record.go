@@ -62,6 +62,8 @@ type record struct {
 	loss string
 	// digest stands for the imported cells of a table's row. It is 0 for any other record.
 	digest uint64
+	// isTrial marks a copy about which nothing is reported. It never enters a pile.
+	isTrial bool
 }
 
 func (r *record) kind() registry.ObjectKind { return registry.ObjectKind(r.GetKind()) }

@@ -50,11 +50,16 @@ func (m *importer) localID(id string) string { return cmp.Or(m.registrarIDs[id],
 func (m *importer) matchRegistrars() error {
 	targets := map[string]bool{}
 	spellings := map[string]int{}
-	for _, old := range slices.Sorted(maps.Keys(m.registrarIDs)) {
-		if m.registrars[old] == nil {
-			m.note(nil, "the id %s is mapped, and the files have no such registrar", old)
-		} else {
+	isUsed := map[string]bool{}
+	for old := range m.registrars {
+		if m.registrarIDs[old] != "" {
 			targets[m.registrarIDs[old]] = true
+			isUsed[foldRegistrar(old)] = true
+		}
+	}
+	for _, old := range slices.Sorted(maps.Keys(m.registrarIDs)) {
+		if !isUsed[foldRegistrar(old)] {
+			m.note(nil, "the id %s is mapped, and the files have no such registrar", old)
 		}
 	}
 	for _, old := range slices.Sorted(maps.Keys(m.registrars)) {

@@ -123,6 +123,8 @@ type importer struct {
 	missingLevels map[registry.DomainName]bool
 	// days is set for tables whose map names no time zone.
 	days days
+	// cells is set if the source consists of tables.
+	cells *cellReader
 	// laterNotes has the lines with which the report ends, and laterCount their number.
 	laterNotes linesort.Sorter
 	laterCount uint64

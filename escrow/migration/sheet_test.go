@@ -87,21 +87,16 @@ func TestOneIDWithTwoAddressesIsADoubt(t *testing.T) {
 	want(t, "ada-1 ada-2 ada-2", w.domain("one.example").Registrant, w.domain("two.example").Registrant, w.domain("three.example").Registrant)
 }
 
-func TestNameServersComeFromTheSheetOrTheZone(t *testing.T) {
-	_, _, err := worldOfAcme(t, false).try(sheetOf(t, "name,expires_at,name_servers\none.example,2029-06-01,ns.a.test\n", "one NS ns.b.test.\n"), migration.Options{})
-	wantAll(t, fmt.Sprint(err), "the tables have some too")
-}
-
 func TestAMapIsProposedAndNotUsed(t *testing.T) {
 	w, dir := worldOfAcme(t, false), t.TempDir()
-	source := sheetOf(t, "Our names\nAdresse web;Owner;Courriel;Town;Pays;Paid until;Remark\n"+
+	source := sheetOf(t, "Our names\nAdresse web;Owner;Epost;Town;Rike;Paid until;Remark\n"+
 		"one.example;Ada;ada@mail.test;Oslo;NO;25/06/2029;\ntwo.example;Bo;bo@mail.test;Oslo;NO;01/02/2030;friend\n", "one NS ns.a.test.\n")
 	proposed := filepath.Join(dir, "names.csv.map.toml")
 	_, _, err := w.try(source, migration.Options{Dir: dir})
 	wantAll(t, fmt.Sprint(err), "a map is proposed in "+proposed)
 	text := string(must(os.ReadFile(proposed)))
-	wantAll(t, text, `date_format = "DD/MM/YYYY"`, `# name = "Adresse web"`, `# registrant_email = "Courriel"`,
-		`# ignore = ["Adresse web", "Courriel", "Pays", "Remark"]`)
+	wantAll(t, text, `date_format = "DD/MM/YYYY"`, `# name = "Adresse web"`, `# registrant_email = "Epost"`,
+		`# ignore = ["Adresse web", "Epost", "Rike", "Remark"]`)
 
 	writeFile(t, proposed, strings.NewReplacer("# name =", "name =", "# registrant_", "registrant_", "# ignore", "ignore").Replace(text))
 	_, _, err = w.try(source, migration.Options{Dir: dir}) // which keeps the corrected file

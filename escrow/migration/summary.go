@@ -183,6 +183,9 @@ func (s *Summary) notesText(report string) string {
 // object and the text, separated by tabs. of is the record that the finding is about, and may be
 // nil. The screen groups findings by cause; if cause is "", it is derived from each text.
 func (m *importer) report(finding string, of *record, cause string, texts ...string) {
+	if of != nil && of.isTrial {
+		return
+	}
 	isChoice := finding == findingChoice
 	if isChoice {
 		finding = findingNote

@@ -3,12 +3,16 @@ package migration
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"cadastre/internal/timetext"
 )
+
+// wordInDate matches a day, a word and a year.
+var wordInDate = regexp.MustCompile(`^\d\d?\D*\pL{2}\D*(\d\d){1,2}$`)
 
 // dateFormat is a form of dates, such as DD.MM.YYYY, with its layout for the package time.
 type dateFormat struct{ text, layout string }
@@ -63,8 +67,21 @@ func parseInLayout(value, layout string, place *time.Location) (time.Time, bool)
 	return at.UTC(), isRead
 }
 
-// parseDate reads a date in one of the map's formats, or in one that needs no map.
+// parseDate reads a date in one of the map's formats, or in one that needs no map. Its month may be
+// a word of another language than English.
 func (w *tableMap) parseDate(value string) (time.Time, bool) {
+	at, isRead := w.parseEnglishDate(value)
+	if isRead {
+		return at, true
+	}
+	english := w.months.InEnglish(value)
+	if english == "" {
+		return time.Time{}, false
+	}
+	return w.parseEnglishDate(english)
+}
+
+func (w *tableMap) parseEnglishDate(value string) (time.Time, bool) {
 	for _, format := range w.dateFormats {
 		at, isRead := parseInLayout(value, format.layout, w.place)
 		if isRead {
@@ -84,6 +101,11 @@ func (w *tableMap) timestamp(r *record, field, value string) string {
 		return w.days.instant(value, at).Format(time.RFC3339Nano)
 	}
 	plain := printable(value)
+	if wordInDate.MatchString(plain) && !w.isDate(plain) && w.months.InEnglish(plain) == "" {
+		const wanted = "a date, and its word is no month or could be several: give the language = 'xx' at the top of the map, or translate it under [values.%s]"
+		r.fail(field, plain, fmt.Sprintf(wanted, field))
+		return ""
+	}
 	if len(w.dateFormats) > 0 && plain != "" && !w.isDate(plain) && !dayNumber.MatchString(plain) {
 		var formats []string
 		for _, format := range w.dateFormats {

@@ -49,6 +49,9 @@ func (w *tableMap) doubtAbout(field, value string, doubt *workbook.Doubt) string
 	if doubt != nil && doubt.IsStruck && w.struck == "" {
 		return fmt.Sprintf("the row has struck-out text: write %s = '%s' or '%s' at the top of the map", struckKey, struckDrop, struckKeep)
 	}
+	if doubt != nil && doubt.IsBroken {
+		return field + " has half of a character: type the cell again"
+	}
 	lacksResult := doubt != nil && doubt.LacksResult
 	isRounded := strings.Contains(value, "E+") && roundedNumber.MatchString(value)
 	if !lacksResult && !isRounded {

@@ -5,17 +5,27 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/query/typed"
 	"cadastre/registry"
 )
 
 // The values by which columns are recognised.
 const (
 	hostPattern = `[\pL\d-]+(\.[\pL\d-]+)*\.\pL[\pL\d-]+\.?`
-	datePattern = `\d{1,4}[./ -](\d\d?|\pL{3,9})[./ -]\d{2,4}([ T]\d\d?:.*)?`
+	datePattern = `\d{1,4}(er)?[./ -]+(\d\d?|(de )?\pL{3,12}\.?( de)?)[./ -]\d{2,4}([ T]\d\d?:.*)?`
 )
 
-// nameServerHeading matches the heading of a column with name servers, which may lie under the registry's TLDs too.
-const nameServerHeading = `nameserver|^(primary|secondary|other)?d?ns\d*$`
+// Headings are known in English, French, Spanish, Portuguese, German, Dutch and Italian.
+const (
+	// nameServerHeading matches the heading of a column with name servers, which may lie under the registry's TLDs too.
+	nameServerHeading = `nameserver|naamserver|serveurs?|servidor(es)?|^(primary|secondary|other)?d?ns\d*$|^dns(prim|sec|princ)[a-z]*`
+	// domainWords and holderWords are what headings call a name and its holder.
+	domainWords = "domain|domaine|dominio|domein"
+	holderWords = "holder|owner|registrant|customer|titulaire|proprietaire|titular|registrante|propietario|proprietario|cliente?|inhaber|kunde|houder|klant|titolare|intestatario"
+	nameWords   = "name|nombre|nome?|naam"
+	// linkingWords join the words of a heading.
+	linkingWords = "of|d|de|du|del|do|da|di|des|der|van|le|l|el|em|am|op|il"
+)
 
 // clue is a sign that a column has a field: its heading or most of its values match. values may be "".
 type clue struct{ field, heading, values string }
@@ -23,20 +33,22 @@ type clue struct{ field, heading, values string }
 // clues returns those for a kind of table. The first that fits counts.
 func clues(kind registry.ObjectKind) []clue {
 	common := []clue{
-		{"sponsor", "registrar|sponsor|clid|agent", ""},
-		{"created_at", "creat|registered|registrationdate|dateofregistration|regdate|datereg|since|granted", ""},
-		{"statuses", "status", ""},
+		{"sponsor", "registrar|sponsor|clid|agent|bureaud?enregistrement|registraire|regist?r?ador|registrierstelle", ""},
+		{"created_at", "creat|registered|registrationdate|dateofregistration|regdate|datereg|since|granted|" +
+			"enregistre(ment)?|creacion|registro$|registo$|alta$|criacao|registriert|registrierung|angelegt|registratie|registrazione|creazione", ""},
+		{"statuses", "status|statut|^etat|^estado|situacao|^stato", ""},
 	}
 	person := []clue{
-		{"email", "mail", `\S+@\S+`},
-		{"fax", "fax", ""},
-		{"voice", "phone|^tel|mobile", `\+\d[\d .()/-]{6,}`},
-		{"organization", "organi[sz]ation|company", ""},
-		{"postal_code", "zip|postcode|postalcode", ""},
-		{"city", "city|town", ""},
-		{"country_code", "country", `[A-Z]{2}`},
-		{"street", "street|address", ""},
-		{"name", "name|holder|owner|registrant|customer|registeredto", ""},
+		{"email", "mail|courriel|correo(electronico)?", `\S+@\S+`},
+		{"fax", "fax|telecopie", ""},
+		{"voice", "phone|^tel(efoo?no?e?)?|mobile|celular", `\+\d[\d .()/-]{6,}`},
+		{"organization", "organi[sz]ation|company|societe|raisonsociale|entreprise|empresa|razonsocial|razaosocial|" +
+			"organiza(cion|cao)|firma|organisatie|bedrijf|azienda", ""},
+		{"postal_code", "zip|postcode|postalcode|codepostal|codigopostal|^(cp|cep|cap|plz)$|postleitzahl", ""},
+		{"city", "city|town|ville|localite|ciudad|cidade|localidade?|stadt|^(wohn)?ort$|(woon)?plaats|citta", ""},
+		{"country_code", "country|^pays|^pais|^land$|paese", `[A-Z]{2}`},
+		{"street", "street|address|adres(se)?|^rue$|direccion|domicilio|endereco|morada|stra(ß|ss)e|anschrift|straat|indirizzo", ""},
+		{"name", nameWords + "|" + holderWords + "|registeredto", ""},
 	}
 	switch kind {
 	case registry.KindDomain:
@@ -45,9 +57,10 @@ func clues(kind registry.ObjectKind) []clue {
 		}
 		own := []clue{
 			{"name_servers", nameServerHeading, ""},
-			{"name", "^domain(name)?$", hostPattern},
+			{"name", "^(" + nameWords + ")?(" + linkingWords + ")?(" + domainWords + ")(name|naam)?$", hostPattern},
 			{"registrant", "(holder|owner|registrant|customer)(id|no|number|handle)", ""},
-			{"expires_at", "expir|(valid|paid)(until|upto|to)|renewal", datePattern},
+			{"expires_at", "expir|(valid|paid)(until|upto|to)|renewal|echeance|vencim(i)?ento|caducidad|validade|ablauf|gultigbis|" +
+				"verval|geldigtot|scadenza", datePattern},
 		}
 		return slices.Concat(own, common, person)
 	case registry.KindHost:
@@ -60,7 +73,7 @@ func clues(kind registry.ObjectKind) []clue {
 // headingWords joins the words of a heading, as clues have them. "Renewal" alone may be the last one,
 // but one that is due is the expiry.
 func headingWords(heading string) string {
-	return strings.NewReplacer(".", "", "/", "", "renewaldue", "expiry").Replace(normalizeWord(heading))
+	return strings.NewReplacer(".", "", "/", "", "'", "", "’", "", "renewaldue", "expiry").Replace(typed.WithoutAccents(normalizeWord(heading)))
 }
 
 // guessColumns gives the columns of a table their fields. Values count only for the fields that no
@@ -127,7 +140,7 @@ func (c *column) couldBe(kind registry.ObjectKind, field string) bool {
 	case strings.HasSuffix(field, "_at"):
 		return c.mostMatch(`.*(\d.*){4}`) && !c.hasDomains
 	case kind == registry.KindDomain && field == "name":
-		return c.hasDomains && !regexp.MustCompile(nameServerHeading).MatchString(normalizeWord(c.heading))
+		return c.hasDomains && !regexp.MustCompile(nameServerHeading).MatchString(headingWords(c.heading))
 	case kind == registry.KindDomain && strings.HasPrefix(field, holderPrefix):
 		return !c.hasDomains
 	default:
@@ -144,7 +157,7 @@ func (s *Tables) guess(kind registry.ObjectKind, fits func(clue) bool) string {
 		if !hasField(kind, c.field) || !fits(c) {
 			continue
 		}
-		if (c.field == "name_servers" && len(s.Zones) > 0) || (strings.HasPrefix(c.field, holderPrefix) && s.Contacts != "") {
+		if strings.HasPrefix(c.field, holderPrefix) && s.Contacts != "" {
 			return ""
 		}
 		return c.field
@@ -167,10 +180,11 @@ var misleading = regexp.MustCompile(`renewal|last|previous|former|admin|tech|bil
 
 // isPlainHeading reports whether a heading names the field, and has only words that belong to it.
 func isPlainHeading(kind registry.ObjectKind, field, heading string) bool {
-	others := "domain|holder|owner|registrant|customer|contact|name|id|no|number|code|line|postal|address|of|e|s|es|ing|v"
+	others := holderWords + "|" + nameWords + "|contact|id|no|number|code|line|postal|address|adresse|dns|e|s|es|ing|v"
 	if strings.HasSuffix(field, "_at") {
-		others = "domain|date|time|of|on|at|y|es|ed|ion|ation"
+		others = "date|fecha|data|s?datum|time|on|at|y|es?|ed|ion|ation|acion|acao"
 	}
+	others += "|" + domainWords + "|" + linkingWords
 	var words []string
 	for _, c := range clues(kind) {
 		if c.field == field || (field == "registrant" && c.field == holderPrefix+"name") {

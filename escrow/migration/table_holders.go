@@ -10,6 +10,9 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/idn/unicode15"
@@ -53,6 +56,7 @@ func (m *importer) foundHolder(holder *table, domain *record, values []string) {
 	}
 	c := holder.row(domain.sibling(registry.KindContact, "", roleObject), values)
 	c.Sponsor = cmp.Or(c.GetSponsor(), domain.GetSponsor())
+	m.matchSpellings(holder.mapping, c)
 	c.Key = domain.GetDomain().GetRegistrant()
 	if c.GetKey() != "" {
 		m.keep(m.holders.add("given "+c.GetKey(), c))
@@ -60,50 +64,199 @@ func (m *importer) foundHolder(holder *table, domain *record, values []string) {
 	}
 	// carries the domain's name to joinHolders, which sets the domain's registrant
 	c.Domain = &fsmpb.DomainCreate{Name: domain.GetKey()}
-	m.keep(m.holders.add(hashedID(foldSpelling(holderKey(c, domain.GetKey()))), c))
+	read := m.asRead(c)
+	// spellingsOf must see all rows whose registrars differ only in capitals, however they are mapped
+	sponsor := foldRegistrar(c.GetSponsor())
+	read.Sponsor = cmp.Or(holder.mapping.foldedRegistrars[sponsor], sponsor)
+	if c.GetContact().GetEmail() == "" {
+		read.Contact.Email = "" // unrelated holders share the stand-in
+	}
+	m.keep(m.holders.add(hashedID(foldSpelling(holderKey(read, domain.GetKey()))), c))
 }
 
-// joinHolders turns the rows that share an id or a holderKey into contacts. Rows that differ only
-// in letter case and spaces become one contact, in their most frequent spelling. If several
-// contacts remain, the key cannot tell them apart, so their ids are derived from all their data.
-func (m *importer) joinHolders(rows []*record) error {
+// asRead returns a copy of a contact with the values that it would have here, and reports nothing.
+func (m *importer) asRead(contact *record) *record {
+	read := *contact
+	read.ImportedObject = proto.CloneOf(contact.ImportedObject)
+	read.isTrial = true
+	m.prepareContact(&read)
+	for _, id := range registrarFields(&read) {
+		*id = m.localID(*id)
+	}
+	return &read
+}
+
+// spelling is a holder as some rows write it, apart from letter case and spaces.
+type spelling struct {
+	// contact is from the row that is written like most. Its key is the id that the spelling has as
+	// a contact of its own.
+	contact *record
+	// links has a record for the domain of each row, unless the rows give the id.
+	links []*record
+	// plainID depends only on the holderKey, so it stays the same when other data are corrected.
+	plainID string
+	// values is equal for spellings that are read alike.
+	values string
+	// isHere is set if an earlier import has made a contact of this spelling.
+	isHere bool
+}
+
+// joinHolders turns the holders of the rows into contacts.
+func (m *importer) joinHolders() error {
+	var waiting [][]*spelling
+	waitingRows := 0
+	flush := func() error {
+		err := m.findEarlierSpellings(waiting)
+		for _, spellings := range waiting {
+			m.joinSpellings(spellings)
+		}
+		waiting = nil
+		waitingRows = 0
+		return err
+	}
+	err := m.eachGroup(&m.holders, func(rows []*record) error {
+		waiting = append(waiting, m.spellingsOf(rows))
+		if waitingRows += len(rows); waitingRows < callObjects {
+			return nil
+		}
+		return flush()
+	}, nil)
+	if err != nil {
+		return err
+	}
+	return flush()
+}
+
+// spellingsOf groups rows that share an id or, as they are read, a holderKey. If several spellings
+// have the same key, it cannot tell them apart, so their ids are derived from all their cells.
+// Contacts of earlier imports are found by these ids, so the way to derive them must not change.
+func (m *importer) spellingsOf(rows []*record) (spellings []*spelling) {
 	domains := map[*record]string{}
-	spellings := map[*record]string{}
+	cells := map[*record]string{}
 	for _, r := range rows {
 		domains[r] = r.GetDomain().GetName()
 		r.Domain = nil
-		data, err := json.Marshal(r.ImportedObject)
-		if err != nil {
-			return fmt.Errorf("compare the holder in line %d: %w", r.line, err)
-		}
-		spellings[r] = string(data) + r.problem
+		cells[r] = m.holderText(r)
 	}
-	spelling := func(r *record) string { return spellings[r] }
-	folded := func(r *record) string { // two mailboxes may differ by a letter that has no capital
-		return foldSpelling(spellings[r]) + unicode15.Lower(r.GetContact().GetEmail())
+	key := func(r *record) string { return holderKey(r, domains[r]) }
+	folded := func(r *record) string { return foldHolder(r, cells[r]) }
+	groups := groupByFrequency(rows, folded)
+	spellingsByKey := map[string]int{}
+	for _, same := range groups {
+		spellingsByKey[foldSpelling(key(same[0]))]++
 	}
-	holders := groupByFrequency(rows, folded)
-	for _, same := range holders {
-		contact := groupByFrequency(same, spelling)[0][0]
-		key := holderKey(contact, domains[contact])
-		switch {
-		case contact.GetKey() != "":
-		case len(holders) == 1:
-			contact.Key = hashedID(unicode15.Lower(key))
-		default:
-			contact.Key = hashedID(foldSpelling(key) + folded(contact))
-			m.note(contact, "other rows have its name and e-mail address with other data, so it is a contact of its own")
+	for _, same := range groups {
+		contact := groupByFrequency(same, func(r *record) string { return cells[r] })[0][0]
+		s := &spelling{contact: contact, plainID: cmp.Or(contact.GetKey(), hashedID(unicode15.Lower(key(contact))))}
+		if len(groups) > 1 {
+			s.values = m.holderValues(contact)
 		}
-		m.found(contact)
+		if contact.GetKey() == "" && spellingsByKey[foldSpelling(key(contact))] > 1 {
+			contact.Key = hashedID(foldSpelling(key(contact)) + folded(contact))
+		}
+		contact.Key = cmp.Or(contact.GetKey(), s.plainID)
 		for _, r := range same {
 			if domains[r] != "" {
-				link := r.sibling(registry.KindDomain, domains[r], rolePart)
-				link.Domain.Registrant = contact.GetKey()
+				s.links = append(s.links, r.sibling(registry.KindDomain, domains[r], rolePart))
+			}
+		}
+		spellings = append(spellings, s)
+	}
+	return spellings
+}
+
+func (m *importer) holderText(r *record) string {
+	data, err := json.Marshal(r.ImportedObject)
+	m.keep(err)
+	return string(data) + r.problem
+}
+
+// foldHolder folds a holderText. Two mailboxes may differ by a letter that has no capital.
+func foldHolder(r *record, text string) string {
+	return foldSpelling(text) + unicode15.Lower(r.GetContact().GetEmail())
+}
+
+func (m *importer) holderValues(contact *record) string {
+	read := m.asRead(contact)
+	if forms := read.GetContact().GetPostal(); len(forms) == 1 {
+		forms[0].Type = "" // it follows from the letters, and ß in capitals is ASCII
+	}
+	return foldHolder(read, m.holderText(read))
+}
+
+func groupByValues(spellings []*spelling) (groups [][]*spelling) {
+	places := map[string]int{}
+	for _, s := range spellings {
+		if _, found := places[s.values]; !found {
+			places[s.values] = len(groups)
+			groups = append(groups, nil)
+		}
+		groups[places[s.values]] = append(groups[places[s.values]], s)
+	}
+	return groups
+}
+
+// findEarlierSpellings asks the registry about the spellings that are to become one contact.
+// Releases up to 0.8.0 made a contact of each, and those keep their names.
+func (m *importer) findEarlierSpellings(holders [][]*spelling) error {
+	var asked []*spelling
+	var questions []*record
+	for _, spellings := range holders {
+		for _, equal := range groupByValues(spellings) {
+			for _, s := range equal {
+				if len(equal) == 1 || len(s.links) == 0 {
+					continue
+				}
+				question := m.asRead(s.contact)
+				if question.problem == "" && core.ValidateImported(question.ImportedObject) == nil {
+					asked = append(asked, s)
+					questions = append(questions, question)
+				}
+			}
+		}
+	}
+	for part := range slices.Chunk(questions, core.MaxImportedObjects) {
+		answers, err := m.ask(nil, part, Check)
+		if err != nil {
+			return fmt.Errorf("look for the holders of earlier imports: %w", err)
+		}
+		for i, a := range answers {
+			asked[i].isHere = !a.isNew()
+		}
+		asked = asked[len(part):]
+	}
+	return nil
+}
+
+// joinSpellings makes one contact of the spellings that are read alike, except for those that are
+// contacts here already.
+func (m *importer) joinSpellings(spellings []*spelling) {
+	holders := groupByValues(spellings)
+	for _, equal := range holders {
+		first := equal[max(0, slices.IndexFunc(equal, func(s *spelling) bool { return s.isHere }))]
+		switch {
+		case len(holders) == 1 && !first.isHere:
+			first.contact.Key = first.plainID
+		case len(holders) > 1 && len(first.links) > 0:
+			m.note(first.contact, "other rows have its name and e-mail address with other data, so it is a contact of its own")
+		}
+		for _, s := range equal {
+			switch {
+			case s == first:
+				m.found(s.contact)
+			case s.isHere:
+				m.note(s.contact, "it equals %q, and stays a contact of its own, as an earlier import made it", first.contact.GetKey())
+				m.found(s.contact)
+			default:
+				s.contact.Key = first.contact.GetKey()
+				m.prepareContact(s.contact) // reports what is lost of these rows
+			}
+			for _, link := range s.links {
+				link.Domain.Registrant = s.contact.GetKey()
 				m.found(link)
 			}
 		}
 	}
-	return nil
 }
 
 // foldSpelling removes differences of letter case and white space. It converts to upper case first,

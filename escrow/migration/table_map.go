@@ -13,8 +13,11 @@ import (
 	"time"
 	"unicode"
 
+	"golang.org/x/text/language"
+
 	"cadastre/internal/textfile"
 	"cadastre/internal/tomlfile"
+	"cadastre/query/typed"
 	"cadastre/registry"
 )
 
@@ -35,6 +38,7 @@ type tableMap struct {
 	columns                   []*mappedColumn
 	statusNames, registrarIDs map[string]string
 	dateFormats               []dateFormat
+	months                    typed.Months
 	encoding                  string
 	backslashes, struck       string
 	// place is the time zone for times that have none. days is set if the map names no time zone
@@ -47,6 +51,10 @@ type tableMap struct {
 	defaults map[string]string
 	// values has the translations of cells, by field and folded value.
 	values map[string]map[string]string
+	// listedRegistrars has the ids in the table of registrars, and foldedRegistrars the ids here by
+	// the foldRegistrar of what tables may call them.
+	listedRegistrars map[string]bool
+	foldedRegistrars map[string]string
 	// idleKeys says which keys have no effect, and why.
 	idleKeys []string
 }
@@ -65,6 +73,7 @@ type mappedColumn struct {
 func readTableMap(file string) (*tableMap, error) {
 	w := &tableMap{statusNames: map[string]string{}, registrarIDs: map[string]string{}, defaults: map[string]string{}}
 	w.values = map[string]map[string]string{}
+	w.listedRegistrars = map[string]bool{}
 	if file == "" {
 		return w, nil
 	}
@@ -136,7 +145,7 @@ func (w *tableMap) takeAll(section, key string, value any) error {
 }
 
 func takesOneValue(section, key string) bool {
-	isSetting := section == "" && slices.Contains([]string{"time_zone", "encoding", "backslashes", struckKey}, key)
+	isSetting := section == "" && slices.Contains([]string{"time_zone", "language", "encoding", "backslashes", struckKey}, key)
 	return isSetting || section == "defaults" || section == "registrar_ids"
 }
 
@@ -161,6 +170,12 @@ func (w *tableMap) take(section, key, value string) (err error) {
 		err = w.takeDateFormat(value)
 	case section == "" && key == "time_zone":
 		w.place, err = time.LoadLocation(value)
+	case section == "" && key == "language":
+		base, err := language.ParseBase(value)
+		if err != nil {
+			return errors.New("want the code of a language, such as 'fr'")
+		}
+		w.months.Language = base.String()
 	case section == "" && key == "encoding":
 		w.encoding = value
 		_, err = textfile.Legacy(value)

@@ -60,7 +60,7 @@ func (s *Tables) writeProposal(m *importer, mapping *tableMap, path string) erro
 	if err == nil {
 		return nil
 	}
-	p := &proposal{country: s.Country, now: m.Now, registrars: m.Registrars, hasZones: len(s.Zones) > 0}
+	p := &proposal{country: s.Country, now: m.Now, registrars: m.Registrars, cells: m.cells}
 	for _, kind := range s.kinds() {
 		t := &sample{kind: kind}
 		for _, part := range s.parts(kind) {
@@ -98,8 +98,7 @@ type proposal struct {
 	country    string
 	registrars map[registry.RegistrarID]*registry.Registrar
 	now        time.Time
-	// hasZones is set if zone files give the delegations.
-	hasZones bool
+	cells      *cellReader
 	// hasOpenColumns is set once a column is left for a person to decide on.
 	hasOpenColumns bool
 	text           strings.Builder
@@ -151,9 +150,6 @@ func (p *proposal) writeColumns(t *sample) {
 	}
 	if len(empty) > 0 {
 		p.line("# These columns have no values: %s", quotedList(empty))
-	}
-	if len(open) > 0 && p.hasZones && t.kind == registry.KindDomain {
-		p.line("# The zone files give the name servers and DS records, so columns with those must be left out.")
 	}
 	if len(open) > 0 {
 		p.hasOpenColumns = true

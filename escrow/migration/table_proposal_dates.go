@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"cadastre/query/typed"
 )
 
 // dateFormats returns the date formats that a proposal tries.
@@ -25,8 +27,9 @@ func dateFormats() []string {
 // chosen. Otherwise a person must choose.
 func (p *proposal) writeDateFormat() {
 	dates := p.valuesFor(func(field string) bool { return strings.HasSuffix(field, "_at") })
-	dates = slices.DeleteFunc(dates, (&tableMap{place: time.UTC}).isDate)
-	readBy := datesByFormat(dates)
+	plain := &tableMap{place: time.UTC, months: typed.Months{Language: p.cells.language}}
+	dates = slices.DeleteFunc(dates, plain.isDate)
+	readBy := datesByFormat(dates, &plain.months)
 	needed := slices.DeleteFunc(dateFormats(), func(format string) bool { return !isNeeded(format, readBy) })
 	switch {
 	case len(dates) == 0:
@@ -56,14 +59,19 @@ func (p *proposal) writeDateFormat() {
 }
 
 // datesByFormat returns the dates that each format reads.
-func datesByFormat(dates []string) map[string]map[string]bool {
+func datesByFormat(dates []string, months *typed.Months) map[string]map[string]bool {
+	english := map[string]string{}
+	for _, date := range dates {
+		english[date] = months.InEnglish(date)
+	}
 	readBy := map[string]map[string]bool{}
 	for _, format := range dateFormats() {
 		readBy[format] = map[string]bool{}
 		layout, _ := dateLayout(format) // all of these are valid
 		for _, date := range dates {
 			_, isRead := parseInLayout(date, layout, time.UTC)
-			if isRead {
+			_, isReadInEnglish := parseInLayout(english[date], layout, time.UTC)
+			if isRead || isReadInEnglish {
 				readBy[format][date] = true
 			}
 		}

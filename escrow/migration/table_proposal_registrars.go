@@ -1,6 +1,7 @@
 package migration
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -15,10 +16,17 @@ import (
 func (p *proposal) writeRegistrars() {
 	names := p.valuesFor(func(field string) bool { return field == "sponsor" })
 	hasTable := slices.ContainsFunc(p.tables, func(t *sample) bool { return t.kind == registry.KindRegistrar })
+	known := &tableMap{}
+	known.foldRegistrars(p.registrars)
 	names = slices.DeleteFunc(names, func(name string) bool {
 		id, err := registry.ParseRegistrarID(name)
-		return p.registrars[id] != nil || (err == nil && hasTable)
+		return p.registrars[id] != nil || (err == nil && hasTable) || known.foldedRegistrars[foldRegistrar(name)] != ""
 	})
+	// one line serves all capitals, and the spelling with the fewest stands for them
+	slices.SortFunc(names, func(a, b string) int {
+		return cmp.Or(strings.Compare(foldRegistrar(a), foldRegistrar(b)), strings.Compare(b, a))
+	})
+	names = slices.CompactFunc(names, func(a, b string) bool { return foldRegistrar(a) == foldRegistrar(b) })
 	if len(names) == 0 {
 		return
 	}
@@ -46,9 +54,6 @@ func (p *proposal) newRegistrarIDs(names []string) map[string]string {
 	}
 	for _, name := range names {
 		folded := foldSpelling(name)
-		if ids[folded] != "" {
-			continue
-		}
 		id := suggestedID(name)
 		if owner := owners[foldSpelling(id)]; owner != "" && owner != folded {
 			id = hashedID(folded)
@@ -61,7 +66,7 @@ func (p *proposal) newRegistrarIDs(names []string) map[string]string {
 
 func (p *proposal) registrarsCalled(name string) []registry.RegistrarID {
 	return slices.DeleteFunc(slices.Collect(maps.Keys(p.registrars)), func(id registry.RegistrarID) bool {
-		return foldSpelling(p.registrars[id].Name) != foldSpelling(name)
+		return foldRegistrar(p.registrars[id].Name) != foldRegistrar(name)
 	})
 }
 

@@ -63,7 +63,8 @@ func TestAProposalHasTheFormatOfTheDates(t *testing.T) {
 		"4/3/2027 04-Mar-27":            "several ways",
 		"25.03.2030 26.03.2030.":        "\ndate_format = \"DD.MM.YYYY\"\n\n",
 		"25.03.2030 soon-2030":          `No format reads dates such as "soon-2030"`,
-		"4.mars.2027":                   "No format was found",
+		"4.xyz.2027":                    "No format was found",
+		"04-févr.-27 4.mars.2027":       "\ndate_format = \"DD-MMM-YY\"\n\n",
 	} {
 		table := "Domain,Expiry\n"
 		for _, day := range strings.Fields(dates) {
@@ -146,5 +147,24 @@ func TestAProposalSettlesNoStandInWhileAColumnIsOpen(t *testing.T) {
 	} {
 		_, text := w.propose("Domain,Expires," + headings + "\none.example,2029-06-01,Farm Ltd,Jo\ntwo.example,2029-06-01,,Al\n")
 		wantAll(t, text, lines...)
+	}
+}
+
+func TestAProposalKnowsHeadingsInOtherLanguages(t *testing.T) {
+	w := worldOfAcme(t, false)
+	fields := strings.Fields("name registrant_name registrant_email registrant_voice registrant_street registrant_postal_code registrant_city " +
+		"registrant_country_code created_at expires_at statuses sponsor name_servers")
+	for _, headings := range []string{
+		"Nom de domaine;Titulaire;Courriel;Téléphone;Adresse;Code postal;Ville;Pays;Date de création;Date d’échéance;État;Bureau d'enregistrement;Serveur DNS 1",
+		"Dominio;Nombre del titular;Correo electrónico;Teléfono;Dirección;C.P.;Ciudad;País;Fecha de alta;Vencimiento;Estado;Registrador;DNS primario",
+		"Domínio;Titular;E-mail;Telefone;Morada;Código postal;Localidade;País;Data de registo;Data de expiração;Situação;Registador;Servidores de nomes",
+		"Domainname;Inhaber;E-Mail-Adresse;Telefon;Straße;PLZ;Ort;Land;Registriert am;Ablaufdatum;Status;Registrar;Nameserver",
+		"Domeinnaam;Houder;E-mail;Telefoon;Adres;Postcode;Woonplaats;Land;Registratiedatum;Vervaldatum;Status;Registrar;Naamserver 1",
+	} {
+		_, text := w.propose(headings + "\none.example;Ada;ada@mail.test;22 00 00 00;Vei 1;0150;Oslo;Norvège;1 mai 2020;1 mai 2029;ok;ACME;ns.a.test\n")
+		for i, heading := range strings.Split(headings, ";") {
+			wantAll(t, text, fmt.Sprintf("\n%s = %q", fields[i], heading))
+		}
+		want(t, "1", strings.Count(text, "\n["))
 	}
 }

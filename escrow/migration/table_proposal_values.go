@@ -6,9 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/text/language"
-	"golang.org/x/text/language/display"
-
 	"cadastre/escrow"
 	"cadastre/registry"
 )
@@ -83,29 +80,11 @@ func (p *proposal) writeDefaults() {
 	add("name", "unknown", true, p.contactGap("name", "organization"))
 	add("city", "unknown", true, p.contactGap("city", "address"))
 	add("email", "", false, p.contactGap("email"))
-	countryGap := p.contactGap("country_code", "address")
-	add("country_code", p.country, p.country != "", countryGap)
-	if p.hasNationalNumbers() {
-		lines = append(lines, "# Telephone numbers without a calling code are left out, unless you complete these lines and remove their #:")
-		if countryGap.missing == 0 {
-			lines = append(lines, fmt.Sprintf("# country_code = %q", p.country))
-		}
-		lines = append(lines, `# calling_code = "+"`, `# trunk_prefix = "0"`, `# phone_digits = "9"    # their lengths without both`)
-	}
+	add("country_code", p.country, p.country != "", p.contactGap("country_code", "address"))
 	if len(lines) > 0 {
 		p.line("\n[defaults]\n# A row that lacks one of these values is refused, unless it gets a stand-in here.")
 		p.line("%s", strings.Join(lines, "\n"))
 	}
-}
-
-func (p *proposal) hasNationalNumbers() bool {
-	numbers := p.valuesFor(func(field string) bool {
-		return slices.Contains([]string{"voice", "fax", "phone"}, strings.TrimPrefix(field, holderPrefix))
-	})
-	return slices.ContainsFunc(numbers, func(number string) bool {
-		_, err := registry.ParsePhoneNumber(number)
-		return err != nil && !strings.HasPrefix(number, "+")
-	})
 }
 
 // writeStatuses lists those that EPP does not have.
@@ -133,38 +112,23 @@ func (p *proposal) writeStatuses() {
 	}
 }
 
-// writeCountries translates the English names of countries, and lists other words in their columns.
+// writeCountries lists the words in the columns of countries that the import does not read by itself.
 func (p *proposal) writeCountries() {
 	names := p.valuesFor(func(field string) bool {
 		return strings.HasPrefix(strings.TrimPrefix(field, holderPrefix), "country_code")
 	})
-	names = slices.DeleteFunc(names, func(name string) bool { return len(name) == 2 && escrow.IsCountry(strings.ToUpper(name)) })
-	if len(names) == 0 {
-		return
-	}
-	p.line("\n[values.country_code]")
-	codes := countryCodes()
-	for _, name := range names[:min(len(names), maxProposedWords)] {
-		code := codes[foldValue(name)]
-		if code == "" {
-			p.line(`# %s = ""    # give it its code of two letters, and remove the #`, quoted(name))
-		} else {
-			p.line("%s = %q", quoted(name), code)
+	var lines []string
+	for _, name := range names {
+		capitals := strings.ToUpper(name)
+		switch code := p.cells.countryCode(capitals); {
+		case escrow.IsCountry(capitals), code != "" && len(capitals) > 2:
+		case code != "":
+			lines = append(lines, fmt.Sprintf("%s = %q", quoted(name), code))
+		default:
+			lines = append(lines, fmt.Sprintf(`# %s = ""    # give it its code of two letters, and remove the #`, quoted(name)))
 		}
 	}
-}
-
-// countryCodes returns those of ISO 3166-1 by the folded English names of the countries.
-func countryCodes() map[string]string {
-	codes := map[string]string{"uk": "GB", "usa": "US"}
-	for first := 'A'; first <= 'Z'; first++ {
-		for second := 'A'; second <= 'Z'; second++ {
-			code := string([]rune{first, second})
-			region, err := language.ParseRegion(code)
-			if err == nil && escrow.IsCountry(code) {
-				codes[foldValue(display.English.Regions().Name(region))] = code
-			}
-		}
+	if len(lines) > 0 {
+		p.line("\n[values.country_code]\n%s", strings.Join(lines[:min(len(lines), maxProposedWords)], "\n"))
 	}
-	return codes
 }

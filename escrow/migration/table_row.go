@@ -75,10 +75,13 @@ func isList(field string) bool {
 }
 
 // digest returns a number that only rows share which are equal in all imported columns. It is never 0.
-func (t *table) digest(values []string) uint64 {
+func (t *table) digest(r *record, values []string) uint64 {
 	var cells []byte
 	for i, value := range values {
 		for _, field := range t.fields[i] { // another sheet may have other columns
+			if field == "name" && t.kind == registry.KindDomain {
+				value = r.GetKey()
+			}
 			cells = append(cells, field...)
 			cells = binary.AppendUvarint(cells, uint64(len(value)))
 			cells = append(cells, value...)

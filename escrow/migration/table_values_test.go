@@ -94,7 +94,7 @@ func TestDoubtfulPhoneIsALoss(t *testing.T) {
 func TestFindingsSayWhatToTranslate(t *testing.T) {
 	s := newWorld(t, date("2027-03-01")).take(&migration.Tables{
 		Contacts: writeFile(t, "c.csv", localHeadings+"c-one,acme,A,B,a@b.test,-,особа,,UA\nc-two,acme,A,B,a@b.test,немає,фірма,,UA\n"+
-			"c-three,acme,A,B,a@b.test,1234,7654321,044 1234567,Україна\n"),
+			"c-three,acme,A,B,a@b.test,1234,7654321,044 1234567,Укр.\n"),
 		Domains: writeFile(t, "d.csv", "name,sponsor,expires_at\nxn--grn-ioa.example,acme,soon\n"),
 		Map:     writeFile(t, "map.toml", ukrainianMap),
 	}, migration.Options{DryRun: true}, "[values.identity]", "[values.country_code]", "xn--grn-ioa.example\tgrün.example: ")

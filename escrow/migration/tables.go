@@ -71,6 +71,8 @@ func (s *Tables) read(m *importer) error {
 		mapping.place = time.UTC
 		mapping.days = days{s.TimeZone}
 	}
+	mapping.months.Language = cmp.Or(mapping.months.Language, languageOf(s.Country))
+	m.cells = &cellReader{language: mapping.months.Language, countries: map[string]string{}}
 	m.days = mapping.days
 	m.asOf = cmp.Or(s.AsOf, m.asOf)
 	m.ranks = []int{1}
@@ -91,7 +93,7 @@ func (s *Tables) read(m *importer) error {
 	if m.hasHolders && s.Contacts != "" {
 		m.obstruct("%s has columns for the holders, and %s has contacts too: leave one out", s.Domains, s.Contacts)
 	}
-	if err := m.eachGroup(&m.holders, m.joinHolders, nil); err != nil {
+	if err := m.joinHolders(); err != nil {
 		return err
 	}
 	return s.readZones(m)
@@ -111,6 +113,7 @@ func (s *Tables) readFiles(m *importer, mapping *tableMap) error {
 	for _, kind := range s.kinds() {
 		if kind != registry.KindRegistrar {
 			m.complete[kind] = true
+			mapping.foldRegistrars(m.Registrars)
 		}
 		for _, part := range s.parts(kind) {
 			err := readTable(m, part, &table{kind: kind, mapping: mapping})
@@ -246,9 +249,13 @@ func (m *importer) readRows(file string, t *table, rows *rowfile.Table) ([]int, 
 func (m *importer) foundRow(t *table, r *record, values []string, doubts rowDoubts) {
 	isSure := t.checkCells(r, values, doubts)
 	t.row(r, values)
-	r.digest = t.digest(values)
-	if t.kind != registry.KindRegistrar {
+	m.removeWWW(r)
+	r.digest = t.digest(r, values)
+	if t.kind == registry.KindRegistrar {
+		t.mapping.listRegistrar(r.GetKey())
+	} else {
 		r.Sponsor = cmp.Or(r.GetSponsor(), m.defaults["sponsor"])
+		m.matchSpellings(t.mapping, r)
 	}
 	if !isSure { // the row may be that of any object, so a following TLD must not miss one
 		m.damaged[t.kind] = true
@@ -266,6 +273,7 @@ func (m *importer) brokenRow(t *table, r *record, fromKey []string, reason strin
 	m.damaged[t.kind] = true
 	if len(fromKey) > 0 {
 		r.set(t.key(), fromKey[0])
+		m.removeWWW(r)
 	}
 	r.problem = reason
 	if r.GetKey() == "" {

@@ -231,6 +231,13 @@ func (m *importer) withDelegation(row *record, records []*record) *record {
 	if row == nil && (m.isLeftOut(level) || (!m.parents[level] && level == registry.DomainName(inZone.GetKey()).Parent())) {
 		return nil
 	}
+	if row != nil && row.isHeld() && serversText(row.GetDomain()) != "" && len(inZone.GetDomain().GetNameServers()) == 0 {
+		m.keepHeldDelegation(row, inZone)
+		return row
+	}
+	if row != nil {
+		m.yieldToZone(row, inZone)
+	}
 	isRegistered := m.trimDelegation(inZone)
 	if row == nil && !isRegistered {
 		return nil

@@ -38,7 +38,7 @@ semicolons or tabs. The headings are the names of facts in "cadastre show --json
 
 One sheet is enough: the table of domains can describe their holders in columns such as registrant_name,
 registrant_email and registrant_city, and --zone takes the name servers, glue and DS records from a zone file.
-Repeat --zone for each second level that has a zone of its own.
+Repeat --zone for each second level that has a zone of its own. A name on hold keeps the name servers of its row.
 
 Several values stand in one cell with ";" between them, or in several columns. The map (TOML) gives
 the other registry's words. Without one, a map is proposed for headings that are not known, and a dry run
@@ -47,6 +47,7 @@ goes on with it:
   created_at = 'Reg. Date'       # in every file that has this column
   date_format = 'DD.MM.YYYY'     # where day and month could be confused; or a list, as ['DD/MM/YYYY', 'DD-MMM-YY']
   time_zone = 'Europe/Berlin'    # of all dates; without it, times are in UTC, and days the registry's
+  language = 'pl'                # of months and countries; most need none, and the default is that of your country
   encoding = 'windows-1252'      # default UTF-8 or UTF-16; --encoding overrules it
   backslashes = 'escapes'        # \n, \t and \\ as COPY and mysql write them; or 'text'
   struck_out = 'drop'            # or 'keep': a row with struck-out text waits for this line
