@@ -30,14 +30,14 @@ func (t *table) isBalance(cells []string) bool {
 
 func (t *table) balanceOf(cells []string) (int64, error) {
 	t.currency = cmp.Or(t.currency, strings.ToUpper(t.value(cells, "currency")))
-	figure := t.value(cells, "balance")
+	text := t.value(cells, "balance")
 	if t.value(cells, "direction") == "" {
-		figure = cmp.Or(figure, t.value(cells, "amount"))
+		text = cmp.Or(text, t.value(cells, "amount"))
 	}
-	if figure == "" {
+	if text == "" {
 		return t.amount(cells)
 	}
-	return parseAmount(figure, t.currency, t.options.DecimalMark)
+	return parseAmount(text, t.currency, t.options.DecimalMark)
 }
 
 func (t *table) hasBothEnds() bool { return t.ends[0].hasBalance && t.ends[1].hasBalance }

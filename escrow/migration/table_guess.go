@@ -21,8 +21,9 @@ const (
 	nameServerHeading = `nameserver|naamserver|serveurs?|servidor(es)?|^(primary|secondary|other)?d?ns\d*$|^dns(prim|sec|princ)[a-z]*`
 	// domainWords and holderWords are what headings call a name and its holder.
 	domainWords = "domain|domaine|dominio|domein"
-	holderWords = "holder|owner|registrant|customer|titulaire|proprietaire|titular|registrante|propietario|proprietario|cliente?|inhaber|kunde|houder|klant|titolare|intestatario"
-	nameWords   = "name|nombre|nome?|naam"
+	holderWords = "holder|owner|registrant|customer|titulaire|proprietaire|" +
+		"titular|registrante|propietario|proprietario|cliente?|inhaber|kunde|houder|klant|titolare|intestatario"
+	nameWords = "name|nombre|nome?|naam"
 	// linkingWords join the words of a heading.
 	linkingWords = "of|d|de|du|del|do|da|di|des|der|van|le|l|el|em|am|op|il"
 )
@@ -47,7 +48,7 @@ func clues(kind registry.ObjectKind) []clue {
 		{"postal_code", "zip|postcode|postalcode|codepostal|codigopostal|^(cp|cep|cap|plz)$|postleitzahl", ""},
 		{"city", "city|town|ville|localite|ciudad|cidade|localidade?|stadt|^(wohn)?ort$|(woon)?plaats|citta", ""},
 		{"country_code", "country|^pays|^pais|^land$|paese", `[A-Z]{2}`},
-		{"street", "street|address|adres(se)?|^rue$|direccion|domicilio|endereco|morada|stra(ß|ss)e|anschrift|straat|indirizzo", ""},
+		{"street", "street|add?re(s|ss|sse)|^rue$|direccion|domicilio|endereco|morada|stra(ß|ss)e|anschrift|straat|indirizzo", ""},
 		{"name", nameWords + "|" + holderWords + "|registeredto", ""},
 	}
 	switch kind {
@@ -59,7 +60,7 @@ func clues(kind registry.ObjectKind) []clue {
 			{"name_servers", nameServerHeading, ""},
 			{"name", "^(" + nameWords + ")?(" + linkingWords + ")?(" + domainWords + ")(name|naam)?$", hostPattern},
 			{"registrant", "(holder|owner|registrant|customer)(id|no|number|handle)", ""},
-			{"expires_at", "expir|(valid|paid)(until|upto|to)|renewal|echeance|vencim(i)?ento|caducidad|validade|ablauf|gultigbis|" +
+			{"expires_at", "expir|(valid|paid)(until|upto|to)|renewal|echeance|vencim(i)?ento|caducidad|valid(ade|ez)|ablauf|gultigbis|" +
 				"verval|geldigtot|scadenza", datePattern},
 		}
 		return slices.Concat(own, common, person)

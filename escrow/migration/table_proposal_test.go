@@ -155,11 +155,12 @@ func TestAProposalKnowsHeadingsInOtherLanguages(t *testing.T) {
 	fields := strings.Fields("name registrant_name registrant_email registrant_voice registrant_street registrant_postal_code registrant_city " +
 		"registrant_country_code created_at expires_at statuses sponsor name_servers")
 	for _, headings := range []string{
-		"Nom de domaine;Titulaire;Courriel;Téléphone;Adresse;Code postal;Ville;Pays;Date de création;Date d’échéance;État;Bureau d'enregistrement;Serveur DNS 1",
+		"Nom de domaine;Titulaire;Courriel;Téléphone;Adresse;Code postal;Ville;Pays;Date de création;Date d’échéance;" +
+			"État;Bureau d'enregistrement;Serveur DNS 1",
 		"Dominio;Nombre del titular;Correo electrónico;Teléfono;Dirección;C.P.;Ciudad;País;Fecha de alta;Vencimiento;Estado;Registrador;DNS primario",
 		"Domínio;Titular;E-mail;Telefone;Morada;Código postal;Localidade;País;Data de registo;Data de expiração;Situação;Registador;Servidores de nomes",
 		"Domainname;Inhaber;E-Mail-Adresse;Telefon;Straße;PLZ;Ort;Land;Registriert am;Ablaufdatum;Status;Registrar;Nameserver",
-		"Domeinnaam;Houder;E-mail;Telefoon;Adres;Postcode;Woonplaats;Land;Registratiedatum;Vervaldatum;Status;Registrar;Naamserver 1",
+		"Domeinnaam;Houder;E-mail;Telefoon;Straat;Postcode;Woonplaats;Land;Registratiedatum;Vervaldatum;Status;Registrar;Naamserver 1",
 	} {
 		_, text := w.propose(headings + "\none.example;Ada;ada@mail.test;22 00 00 00;Vei 1;0150;Oslo;Norvège;1 mai 2020;1 mai 2029;ok;ACME;ns.a.test\n")
 		for i, heading := range strings.Split(headings, ";") {
