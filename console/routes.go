@@ -54,6 +54,24 @@ func routes() []route {
 	)
 }
 
+// Route describes a route to the tests and benchmarks that visit every page.
+type Route struct {
+	Path                      string
+	IsPublic, HasGet, HasPost bool
+	IsList, IsChange          bool
+}
+
+// Routes lists all routes.
+func Routes() (all []Route) {
+	for _, r := range routes() {
+		all = append(all, Route{
+			Path: r.Path, IsPublic: r.Access.Public, IsList: r.List != nil, IsChange: r.Change != nil,
+			HasGet: r.Page != nil || r.List != nil || r.Change != nil, HasPost: r.Post != nil || r.Change != nil,
+		})
+	}
+	return all
+}
+
 // admits reports whether the viewer may open a route with the access rule a. w is nil if nobody is
 // logged in. Outsiders (see Person.IsOutsider) get only public routes, even if they may make the
 // call behind another page.

@@ -73,6 +73,16 @@ func routes() []route {
 		contactRoutes(), holderRoutes(), paymentRoutes(), ownDataRoutes(), reportRoutes(), loginRoutes())
 }
 
+// Pages returns the patterns of all routes that answer GET, for the benchmark that visits them.
+func Pages() (paths []string) {
+	for _, rt := range routes() {
+		if rt.Show != nil {
+			paths = append(paths, rt.Path)
+		}
+	}
+	return paths
+}
+
 func (s *Server) newMux() *http.ServeMux {
 	mux := http.NewServeMux()
 	for _, rt := range routes() {
