@@ -222,12 +222,12 @@ bench-epp: build ## Throughput and latency of EPP beside etcd and PostgreSQL (De
 fill: build ## Make a stopped dev cluster of FILL_DOMAINS domains in FILL_DIR, for measurements.
 	$(BENCH) fill -bin $(BIN) -dir $(FILL_DIR) -domains $(FILL_DOMAINS) $(ARGS)
 
-.PHONY: bench-list
-bench-list: build ## List all names of the cluster that `make fill` has made in FILL_DIR: time and memory.
-	$(BENCH) list -bin $(BIN) -dir $(FILL_DIR) $(ARGS)
+.PHONY: bench-sweep
+bench-sweep: build ## Every page, route and reading command on a registry that is a year old, at 10 000 and 100 000 names; on Linux.
+	$(BENCH) sweep -bin $(BIN) $(ARGS)
 
 .PHONY: bench-console
-bench-console: build ## The console on the cluster in FILL_DIR: time of every page, memory of lists, and what ten users cost DNS and EPP.
+bench-console: build ## What ten users of the console cost DNS and EPP, on the cluster that `make fill` has made in FILL_DIR.
 	$(BENCH) console -bin $(BIN) -dir $(FILL_DIR) $(ARGS)
 
 .PHONY: bench-undo

@@ -161,7 +161,7 @@ generate-check: generators ## Check that the protobuf code is what `make generat
 
 # The parts of check-all. Each is also a target. Those with new seeds come first, since they are the most likely to fail.
 PARTS := simulation model promises customers imports undo people zones observers cuts unattended later long-stories race race-stories test-escrow test-migration test-night package-test test-systemd test-container \
-  test-recovery dns-diff fuzz-short fuzz-responder zone-years work test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
+  test-recovery dns-diff fuzz-short fuzz-responder zone-years work sweep test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
 # The stories that check-all runs under the race detector: parts of their names.
 RACE_STORIES := APIOnThreeNodes IncrementalBackup NodeRebuild OpenID MailAfterARestore RealChildren RealCluster RealNode RealReplica RaiseLevelAsks \
   Operate DevJoin DevManualClock BadInputIs Hangup ForeignClients PagesOfOperations Filter ChainsChange NoListHas
@@ -361,6 +361,10 @@ WORK_OBJECTS ?= 100000
 .PHONY: work
 work: ## Count what each command reads and writes beside WORK_OBJECTS objects, versions and entries of lists.
 	@$(call go-test,-run '^TestWork' ./fsm -objects $(WORK_OBJECTS))
+
+.PHONY: sweep
+sweep: build ## Check on a small registry that `make bench NAME=sweep` can time every feature that it finds; on Linux.
+	$(BENCH) sweep -bin $(BIN) -names 300 $(ARGS)
 
 .PHONY: test-accessibility
 test-accessibility: test-program ## Have axe judge every page of the console in Chromium, in both themes and at two widths.

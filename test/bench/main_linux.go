@@ -9,6 +9,7 @@ import (
 	"cadastre/test/bench/planet"
 	"cadastre/test/bench/scale"
 	"cadastre/test/bench/soak"
+	"cadastre/test/bench/sweep"
 	"cadastre/test/bench/week"
 )
 
@@ -19,4 +20,5 @@ func runPlanet(ctx context.Context, args []string) error { return planet.Run(ctx
 func runSigner(ctx context.Context, args []string) error { return dns.RunSigner(ctx, args) }
 func runSoak(ctx context.Context, args []string) error   { return soak.Run(ctx, args) }
 func runScale(ctx context.Context, args []string) error  { return scale.Run(ctx, args) }
+func runSweep(ctx context.Context, args []string) error  { return sweep.Run(ctx, args) }
 func runWeek(ctx context.Context, args []string) error   { return week.Run(ctx, args) }

@@ -14,6 +14,7 @@ func runPlanet(context.Context, []string) error { return skip("planet") }
 func runSigner(context.Context, []string) error { return skip("signer") }
 func runSoak(context.Context, []string) error   { return skip("soak") }
 func runScale(context.Context, []string) error  { return skip("scale") }
+func runSweep(context.Context, []string) error  { return skip("sweep") }
 func runWeek(context.Context, []string) error   { return skip("week") }
 
 func skip(name string) error {

@@ -11,8 +11,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -95,11 +97,7 @@ func Fill(ctx context.Context, cfg Config) (filled *Filled, err error) {
 		return nil, fmt.Errorf("fill: %w", err)
 	}
 	defer func() { err = errors.Join(err, st.Close()) }()
-	var filtering sync.WaitGroup
-	defer filtering.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	filtering.Go(func() { _ = st.FillFilter(ctx) }) // it only saves time
+	defer keepFilter(ctx, st)()
 	f := &filler{cfg: cfg, store: st, machine: fsm.New(st), now: cfg.At}
 	if err := f.prepare(); err != nil {
 		return nil, fmt.Errorf("fill %s: %w", cfg.StoreDir, err)
@@ -110,6 +108,37 @@ func Fill(ctx context.Context, cfg Config) (filled *Filled, err error) {
 	}
 	filled.Index, filled.Term, filled.Took = f.index, f.term, time.Since(started)
 	return filled, st.Flush()
+}
+
+// keepFilter fills the store's filter of keys in the background, until stop is called.
+func keepFilter(ctx context.Context, st *store.Store) (stop func()) {
+	var filtering sync.WaitGroup
+	ctx, cancel := context.WithCancel(ctx)
+	filtering.Go(func() { _ = st.FillFilter(ctx) }) // it only saves time
+	return func() {
+		cancel()
+		filtering.Wait()
+	}
+}
+
+// Apply applies batches of commands to the state of a node that does not run. It publishes nothing.
+func Apply(ctx context.Context, storeDir string, batches iter.Seq[[]*fsmpb.Command]) (err error) {
+	st, err := store.Open(storeDir)
+	if err != nil {
+		return fmt.Errorf("fill: %w", err)
+	}
+	defer func() { err = errors.Join(err, st.Close()) }()
+	defer keepFilter(ctx, st)()
+	f := &filler{store: st, machine: fsm.New(st), now: time.Now()}
+	if err := f.resume(); err != nil {
+		return fmt.Errorf("fill %s: %w", storeDir, err)
+	}
+	for batch := range batches {
+		if err := errors.Join(ctx.Err(), f.apply(batch...)); err != nil {
+			return fmt.Errorf("fill %s: %w", storeDir, err)
+		}
+	}
+	return st.Flush()
 }
 
 // prepare gives the registrar enough money.
@@ -231,6 +260,9 @@ func (f *filler) apply(commands ...*fsmpb.Command) error {
 		for j, r := range list {
 			if err := fsm.ResultError(r); err != nil {
 				return fmt.Errorf("%s: %w", core.Verb(commands[i*commandsPerEntry+j]), err)
+			}
+			if slices.Contains(r.GetImported(), byte(core.ImportRefused)) {
+				return fmt.Errorf("an imported object was refused: %v", r.GetErrors())
 			}
 		}
 	}

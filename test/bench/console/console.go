@@ -1,6 +1,5 @@
-// Package console measures the console on a dev cluster that `make fill` has made: the time of every page, the memory that lists,
-// exports and searches add, and what ten users cost the name server and EPP. It fails if a bound is missed. It leaves a case and
-// the names that it registered in the cluster.
+// Package console measures what ten users of the console cost the name server and EPP, on a dev cluster that `make fill` has made.
+// It fails if they cost too much. It leaves the names that it registered in the cluster.
 package console
 
 import (
@@ -14,7 +13,6 @@ import (
 	"net/http"
 	"net/http/cookiejar"
 	"os"
-	"slices"
 	"sort"
 	"time"
 
@@ -23,14 +21,8 @@ import (
 	"cadastre/test/bench/load"
 )
 
-// The bounds that the console is to keep at a million domains.
-const (
-	maxPageTime     = 50 * time.Millisecond
-	maxScanTime     = time.Second
-	maxOverviewTime = 100 * time.Millisecond
-	maxAddedMB      = 64
-	minKeptShare    = 0.95
-)
+// minKeptShare is how much of their rates DNS and EPP are to keep at a million domains.
+const minKeptShare = 0.95
 
 // runs is the number of measurements of which the median is taken.
 const runs = 5
@@ -51,8 +43,7 @@ func Run(ctx context.Context, args []string) (err error) {
 	bin := flags.String("bin", "bin/cadastre", "the program")
 	dir := flags.String("dir", "", "folder of a stopped dev cluster that was filled")
 	port := flags.Int("base-port", 7000, "where the blocks of ports begin, as the cluster was made with")
-	span := flags.Duration("span", 24*time.Second, "how long each of the ten runs for throughput takes; 0 leaves them out")
-	onlyDesk := flags.Bool("desk", false, "measure only the overview, searches and sorting")
+	span := flags.Duration("span", 24*time.Second, "how long each of the ten runs takes")
 	if err := load.ParseFlags(flags, args); err != nil {
 		return err
 	}
@@ -68,17 +59,8 @@ func Run(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	b.measureDesk(ctx)
-	if !*onlyDesk {
-		b.measurePages(ctx)
-		if err := b.measureMemory(ctx); err != nil {
-			return err
-		}
-	}
-	if *span > 0 && !*onlyDesk {
-		if err := b.measureThroughput(ctx, *span); err != nil {
-			return err
-		}
+	if err := b.measureThroughput(ctx, *span); err != nil {
+		return err
 	}
 	if b.missed > 0 {
 		return fmt.Errorf("%d measurements missed their bounds", b.missed)
@@ -101,16 +83,11 @@ func prepare(ctx context.Context, c *devcluster.Cluster) (*bench, error) {
 	if b.registrar, err = newUser("registrar", info, info.People[0].Files); err != nil {
 		return nil, err
 	}
-	for _, args := range [][]string{
-		{"case", "open", fmt.Sprint("B-", time.Now().Unix()), "--type", "udrp", "--name", b.name(0)},
-		{"registrar", "set", info.Registrars[0].ID, "--deposit", "10000000.00"},
-	} {
-		if _, err := c.Run(ctx, append(args, "--reason", "benchmark", "--dev", c.Dir())...); err != nil {
-			return nil, err
-		}
+	if _, err := c.Run(ctx, "registrar", "set", info.Registrars[0].ID, "--deposit", "10000000.00", "--reason", "benchmark", "--dev", c.Dir()); err != nil {
+		return nil, err
 	}
 	const mostDomains = 100_000_000
-	b.domains = sort.Search(mostDomains, func(i int) bool { return b.staff.get(ctx, "/domains/"+b.name(i), io.Discard) != nil })
+	b.domains = sort.Search(mostDomains, func(i int) bool { return b.staff.get(ctx, "/domains/"+b.name(i)) != nil })
 	if b.domains == 0 {
 		return nil, errors.New("the console shows none of the names of `make fill`")
 	}
@@ -154,7 +131,7 @@ func newUser(kind string, info *devcluster.Info, files devcluster.Files) (*user,
 	}, nil
 }
 
-func (u *user) get(ctx context.Context, address string, to io.Writer) error {
+func (u *user) get(ctx context.Context, address string) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, u.origin+address, http.NoBody)
 	if err != nil {
 		return err
@@ -164,9 +141,7 @@ func (u *user) get(ctx context.Context, address string, to io.Writer) error {
 		return err
 	}
 	defer func() { _ = response.Body.Close() }() // only read
-	// A page with a form that cannot be used just now still counts as a page.
-	if _, err = io.Copy(to, response.Body); err == nil &&
-		!slices.Contains([]int{http.StatusOK, http.StatusConflict, http.StatusUnprocessableEntity}, response.StatusCode) {
+	if _, err = io.Copy(io.Discard, response.Body); err == nil && response.StatusCode != http.StatusOK {
 		return fmt.Errorf("%s as %s: %s", address, u.kind, response.Status)
 	}
 	return err

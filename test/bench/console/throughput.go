@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"net"
 	"slices"
@@ -133,7 +132,7 @@ func (b *bench) browse(ctx context.Context, n int) error {
 	name := b.name(rand.IntN(b.domains))
 	staff := []string{"/", "/search?q=" + name, "/domains/" + name, "/domains?q=" + name[:len("bulk-00000")], "/hosts/ns1.bulk-hosting.test", "/audit"}
 	if n < len(staff) {
-		return b.staff.get(ctx, staff[n], io.Discard)
+		return b.staff.get(ctx, staff[n])
 	}
-	return b.registrar.get(ctx, []string{"/", "/domains", "/search?q=" + name, "/contacts"}[n-len(staff)], io.Discard)
+	return b.registrar.get(ctx, []string{"/", "/domains", "/search?q=" + name, "/contacts"}[n-len(staff)])
 }
