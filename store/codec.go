@@ -90,29 +90,41 @@ type decoder struct {
 // errRow is returned when a row breaks the wire format or holds a field of a later version.
 var errRow = errors.New("not a row of this version")
 
+// firstLongVarint is the least number that takes more than one octet.
+const firstLongVarint = 0x80
+
+// next reads a field. Most tags and lengths are one octet, and reading those here saves two
+// calls for each field.
 func (d *decoder) next() bool {
-	if d.err != nil || len(d.b) == 0 {
+	b := d.b
+	if d.err != nil || len(b) == 0 {
 		return false
 	}
-	num, typ, n := protowire.ConsumeTag(d.b)
-	if n < 0 {
+	tag, tagOctets := uint64(b[0]), 1
+	if tag >= firstLongVarint {
+		tag, tagOctets = protowire.ConsumeVarint(b)
+	}
+	num, typ := protowire.DecodeTag(tag)
+	if tagOctets < 0 || tagOctets == len(b) || num < protowire.MinValidNumber {
 		d.err = errRow
 		return false
 	}
-	d.b, d.num = d.b[n:], num
-	switch typ {
-	case protowire.BytesType:
-		d.raw, n = protowire.ConsumeBytes(d.b)
-	case protowire.VarintType:
-		d.val, n = protowire.ConsumeVarint(d.b)
+	b = b[tagOctets:]
+	v, octets := uint64(b[0]), 1 // the value of a number, or the length of bytes
+	if v >= firstLongVarint {
+		v, octets = protowire.ConsumeVarint(b)
+	}
+	switch {
+	case octets > 0 && typ == protowire.VarintType:
+		d.val = v
+	case octets > 0 && typ == protowire.BytesType && v <= uint64(len(b)-octets):
+		d.raw = b[octets : octets+int(v)]
+		octets += int(v)
 	default:
-		n = -1
-	}
-	if n < 0 {
 		d.err = errRow
 		return false
 	}
-	d.b = d.b[n:]
+	d.b, d.num = b[octets:], num
 	return true
 }
 

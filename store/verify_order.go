@@ -12,6 +12,9 @@ import (
 // maxCursors bounds the iterators of InOrder, each of which holds some blocks in memory.
 const maxCursors = 64
 
+// stepsBeforeSeek is how many rows a cursor steps over before it seeks, which takes about as long.
+const stepsBeforeSeek = 8
+
 // InOrder runs fn with another view of the same state, for one goroutine that looks up objects and
 // published names mostly in the order of their keys. A lookup then costs a step of an iterator, which
 // makes a walk with lookups a merge join. The view leaves the row cache alone.
@@ -86,8 +89,13 @@ func (c *orderedCursor) seek(k []byte) error {
 		c.rows.SeekGE(k)
 	case !isBefore():
 		return nil
-	case c.rows.Next() && isBefore():
-		c.rows.SeekGE(k)
+	default:
+		for steps := 0; steps < stepsBeforeSeek && isBefore(); steps++ {
+			c.rows.Next()
+		}
+		if isBefore() {
+			c.rows.SeekGE(k)
+		}
 	}
 	c.sought = append(c.sought[:0], k...)
 	return c.rows.Error()
