@@ -2,6 +2,7 @@ package api
 
 import (
 	"cmp"
+	"context"
 
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/calls"
@@ -12,7 +13,7 @@ import (
 	"cadastre/store"
 )
 
-// maxScannedRows bounds the rows that are read for one page, to about a tenth of a second's work.
+// maxScannedRows bounds the rows that are read for one page, to less than a tenth of a second's work.
 const maxScannedRows = 50_000
 
 func listRoutes() []route {
@@ -63,18 +64,27 @@ func (c *call) listParameters(kind registry.ObjectKind) (given []*clusterpb.List
 	return given
 }
 
-// listObjects reads one page of what the command line would list for the caller.
-func listObjects[T any](c *call, kind registry.ObjectKind, in paging, convert func(*store.ReadTx, *listing.Row) T) (*Page[T], error) {
+// listFilter returns the filter with which the command line would list objects for the caller.
+func (c *call) listFilter(kind registry.ObjectKind) (*listing.Filter, error) {
 	request := &clusterpb.ListObjectsRequest{Kind: uint32(kind), Parameters: c.listParameters(kind)}
-	after, errCursor := in.key()
 	filter, err := listing.NewFilter(kind)
-	if err := cmp.Or(c.admit(clusterpb.Admin_ListObjects_FullMethodName, request), errCursor, err); err != nil {
+	if err := cmp.Or(c.admit(clusterpb.Admin_ListObjects_FullMethodName, request), err); err != nil {
 		return nil, err
 	}
 	for _, p := range request.GetParameters() {
 		if err := filter.Set(p.GetName(), p.GetValue()); err != nil {
 			return nil, err
 		}
+	}
+	return filter, nil
+}
+
+// listObjects reads one page of what the command line would list for the caller.
+func listObjects[T any](c *call, kind registry.ObjectKind, in paging, convert func(*store.ReadTx, *listing.Row) T) (*Page[T], error) {
+	after, errCursor := in.key()
+	filter, err := c.listFilter(kind)
+	if err := cmp.Or(err, errCursor); err != nil {
+		return nil, err
 	}
 	page := &pager[T]{size: in.size()}
 	return &page.Page, c.view(func(tx *store.ReadTx) error {
@@ -87,14 +97,36 @@ func listObjects[T any](c *call, kind registry.ObjectKind, in paging, convert fu
 	})
 }
 
+// listNamed is listObjects for domains and hosts, which can be sorted as they are written.
+func listNamed[T any](
+	c *call, kind registry.ObjectKind, in namePaging, name func(T) string, convert func(*store.ReadTx, *listing.Row) T,
+) (*Page[T], error) {
+	read := func(step paging) (*Page[T], error) { return listObjects(c, kind, step, convert) }
+	return pageInOrder(c, in, name, read, func(alphabet *listing.Alphabet, after string, limit int) (items []T, _ error) {
+		filter, err := c.listFilter(kind)
+		if err != nil {
+			return nil, err
+		}
+		err = c.server.cfg.State.LongView(c.ctx, func(ctx context.Context, tx *store.ReadTx) error {
+			page, err := filter.Sorted(ctx, tx, &listing.Part{After: after}, listing.Order{Column: "name", Alphabet: alphabet}, limit)
+			if err != nil {
+				return err
+			}
+			for _, row := range page.Rows {
+				items = append(items, convert(tx, row))
+			}
+			return nil
+		})
+		return items, err
+	})
+}
+
 func listDomains(c *call, in *struct {
 	domainFilter
 	namePaging
 }) (*Page[Domain], error) {
 	name := func(item Domain) string { return item.Name }
-	return pageOfNames(c, in.namePaging, name, func(step paging) (*Page[Domain], error) {
-		return listObjects(c, registry.KindDomain, step, func(tx *store.ReadTx, row *listing.Row) Domain { return domainOf(tx, row.Domain) })
-	})
+	return listNamed(c, registry.KindDomain, in.namePaging, name, func(tx *store.ReadTx, row *listing.Row) Domain { return domainOf(tx, row.Domain) })
 }
 
 func listHosts(c *call, in *struct {
@@ -102,11 +134,9 @@ func listHosts(c *call, in *struct {
 	namePaging
 }) (*Page[Host], error) {
 	name := func(item Host) string { return item.Name }
-	return pageOfNames(c, in.namePaging, name, func(step paging) (*Page[Host], error) {
-		return listObjects(c, registry.KindHost, step, func(tx *store.ReadTx, row *listing.Row) Host {
-			h, _ := tx.Host(registry.DomainName(row.Cells[0])) // The host exists, since the row was made from it.
-			return hostOf(tx, h)
-		})
+	return listNamed(c, registry.KindHost, in.namePaging, name, func(tx *store.ReadTx, row *listing.Row) Host {
+		h, _ := tx.Host(registry.DomainName(row.Cells[0])) // The host exists, since the row was made from it.
+		return hostOf(tx, h)
 	})
 }
 

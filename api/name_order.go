@@ -22,7 +22,7 @@ const (
 
 // namePaging is paging for a list of names.
 type namePaging struct {
-	Sort     string `query:"sort" enum:"stored,written" doc:"With written, names come in the order of a dictionary. Each page then reads the whole list, which may have 100,000 items. The default is stored."`
+	Sort     string `query:"sort" enum:"stored,written" doc:"With written, names come in the order of a dictionary. Each page then reads the whole list, which may have 100,000 items unless it has domains or hosts. The default is stored."`
 	Language string `query:"language" pattern:"^[a-z]{2,3}$" doc:"The language whose alphabet sort=written follows, such as sv. The default is Unicode's order."`
 	paging
 }
@@ -30,6 +30,31 @@ type namePaging struct {
 // pageOfNames returns a page of a list, in the stored order or, with sort=written, in the order of
 // a dictionary. read returns pages in the stored order, and name returns the name of an item.
 func pageOfNames[T any](c *call, in namePaging, name func(T) string, read func(paging) (*Page[T], error)) (*Page[T], error) {
+	return pageInOrder(c, in, name, read, func(alphabet *listing.Alphabet, after string, limit int) (first []T, _ error) {
+		afterKey := alphabet.Key(after)
+		step := paging{Limit: sortedPageSize}
+		for range maxSortedPages {
+			stored, err := read(step)
+			if err := cmp.Or(err, c.ctx.Err()); err != nil {
+				return nil, err
+			}
+			first = append(first, slices.DeleteFunc(stored.Items, func(item T) bool { return alphabet.Key(name(item)) <= afterKey })...)
+			listing.SortAsWritten(alphabet, first, name)
+			first = first[:min(len(first), limit)]
+			if step.After = stored.Next; step.After == "" {
+				return first, nil
+			}
+		}
+		return nil, invalid("sort", "the list is too long to be sorted: add a filter, or leave out sort")
+	})
+}
+
+// pageInOrder is pageOfNames for a list that has its own way to sort: sorted returns up to limit
+// items that follow a name in an alphabet.
+func pageInOrder[T any](
+	c *call, in namePaging, name func(T) string, read func(paging) (*Page[T], error),
+	sorted func(alphabet *listing.Alphabet, after string, limit int) ([]T, error),
+) (*Page[T], error) {
 	key, err := in.key()
 	after, isWrittenCursor := strings.CutPrefix(key, writtenCursor)
 	switch isWritten := in.Sort == "written"; {
@@ -43,25 +68,13 @@ func pageOfNames[T any](c *call, in namePaging, name func(T) string, read func(p
 		return nil, tooMany("this node is sorting as many lists as it can for you")
 	}
 	defer c.server.sorts.Release(c.person.Registrar)
-	alphabet := listing.NewAlphabet(in.Language)
-	afterKey := alphabet.Key(after)
-	step := paging{Limit: sortedPageSize}
-	var first []T
-	for range maxSortedPages {
-		stored, err := read(step)
-		if err := cmp.Or(err, c.ctx.Err()); err != nil {
-			return nil, err
-		}
-		first = append(first, slices.DeleteFunc(stored.Items, func(item T) bool { return alphabet.Key(name(item)) <= afterKey })...)
-		listing.SortAsWritten(alphabet, first, name)
-		first = first[:min(len(first), in.size()+1)]
-		if step.After = stored.Next; step.After == "" {
-			page := &pager[T]{size: in.size()}
-			for _, item := range first {
-				page.add(writtenCursor+name(item), item)
-			}
-			return &page.Page, nil
-		}
+	items, err := sorted(listing.NewAlphabet(in.Language), after, in.size()+1)
+	if err != nil {
+		return nil, err
 	}
-	return nil, invalid("sort", "the list is too long to be sorted: add a filter, or leave out sort")
+	page := &pager[T]{size: in.size()}
+	for _, item := range items {
+		page.add(writtenCursor+name(item), item)
+	}
+	return &page.Page, nil
 }

@@ -25,6 +25,7 @@ import (
 // State is the node's copy of the registry.
 type State interface {
 	View(func(*store.ReadTx) error) error
+	LongView(context.Context, func(context.Context, *store.ReadTx) error) error
 }
 
 // Cluster gives the API access to the admin service and to the Raft log.

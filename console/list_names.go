@@ -43,17 +43,43 @@ func (req *request) sortNames(l *list, o listOrder, isDownload bool) error {
 		return nil
 	}
 	b, err := l.read("", rowsPerBatch)
+	if err != nil {
+		return err
+	}
+	l.Each = b.beforeRest(l.Each)
 	switch {
-	case err != nil:
 	case b.next != "":
 		var offersIDNs bool
 		if offersIDNs, err = req.offersIDNs(); offersIDNs {
 			l.Head.Subtitle += storedOrderNote
 		}
 	case hasEncodedNames(b.rows):
-		err = req.setSortedRows(l, b.rows, listOrder{column: l.Columns[0].Name})
+		err = req.setSortedRows(l, slices.Clone(b.rows), listOrder{column: l.Columns[0].Name})
 	}
 	return err
+}
+
+// beforeRest returns a list.Each that takes the beginning of the list from b, which is its first
+// batch, instead of reading it again.
+func (b batch) beforeRest(each func(string, func(row) bool) error) func(string, func(row) bool) error {
+	return func(after string, yield func(row) bool) error {
+		if after != "" {
+			return each(after, yield)
+		}
+		for _, r := range b.rows {
+			if !yield(r) {
+				return nil
+			}
+		}
+		switch {
+		case b.stopped != "":
+			return &scanStop{Cursor: b.next, Message: b.stopped}
+		case b.next != "":
+			return each(b.next, yield)
+		default:
+			return nil
+		}
+	}
 }
 
 // readToSort returns all rows of a list. It counts against the viewer's limit of concurrent

@@ -53,7 +53,7 @@ func (k recordKind) list(req *request) (*list, error) {
 	}
 	for _, name := range listing.Columns(k.Kind) {
 		l.Columns = append(l.Columns, column{Name: name, Label: labels[name]})
-		if labels[name] != "" && slices.Contains(sortableColumns, name) {
+		if labels[name] != "" && listing.IsSortable(name) {
 			l.Sortable = append(l.Sortable, name)
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"cadastre/query/listing"
@@ -17,122 +16,47 @@ import (
 // and sorting read the whole list.
 
 const (
-	// wholeListTimeout limits the time for reading a whole list. It is enough for some millions of
+	// wholeListTimeout limits the time for reading a whole list. It is enough for many millions of
 	// names.
 	wholeListTimeout = 20 * time.Second
 	// maxCountedRows limits how many rows a page reads to count a list when the viewer has not
 	// asked for the count.
 	maxCountedRows = 1000
 	// maxShortListRows limits how many rows a page reads to sort a list by name when the viewer has
-	// not asked for that. Reading that many takes a tenth of a second.
+	// not asked for that. Reading that many takes a few milliseconds.
 	maxShortListRows = 10_000
 )
 
-// sortableColumns are the columns of listing.Columns whose values can be sorted as text.
-var sortableColumns = []string{"name", "sponsor", "created_at", "updated_at", "expires_at"}
-
-// readWhole calls fn for all objects that pass the filters. It uses a series of read transactions,
-// each of bounded length. While it runs, it counts towards the viewer's limit of concurrent
-// exports.
-func (k recordKind) readWhole(req *request, fn func(*listing.Row)) error {
+// readWhole calls read with the filter and the part of a whole list, in a view that may take long.
+// While it runs, it counts towards the viewer's limit of concurrent exports.
+func (k recordKind) readWhole(req *request, read func(context.Context, *store.ReadTx, *listing.Filter, *listing.Part) error) error {
 	filter, part, err := k.selection(req, req.value)
 	if err != nil {
 		return err
 	}
+	part.MaxRead = 0
 	if !req.server.exports.Take(req.Registrar) {
 		return errTooManyPages()
 	}
 	defer req.server.exports.Release(req.Registrar)
 	ctx, cancel := context.WithTimeout(req.ctx, wholeListTimeout)
 	defer cancel()
-	for isFirst := true; err == nil && (isFirst || part.After != ""); isFirst = false {
-		err = req.view(func(tx *store.ReadTx) (err error) {
-			part.After, err = filter.EachIn(ctx, tx, part, func(r *listing.Row) bool { fn(r); return true })
-			return err
-		})
-	}
+	err = req.server.cfg.State.LongView(ctx, func(ctx context.Context, tx *store.ReadTx) error { return read(ctx, tx, filter, part) })
 	if errors.Is(err, context.DeadlineExceeded) {
 		return invalid("", "The list is too long to be sorted or counted here. Choose a registrar or a beginning, or download it as CSV")
 	}
 	return err
 }
 
-// sortedPage collects one page of a sorted list. It is given all rows in any order, and keeps only
-// those that come next after a cursor. A cursor consists of a row's value in the sort column, a
-// space and the row's name. In a list sorted by name, it is only the name.
-type sortedPage struct {
-	kind     recordKind
-	order    listOrder
-	column   int
-	alphabet *listing.Alphabet
-	// registrarKeys maps the ids of registrars to the keys of their names, if the list is sorted by them.
-	registrarKeys map[string]string
-	// afterKey is the key of the cursor, "" on the first page.
-	afterKey string
-	kept     []keyedRow
-	total    int
-}
+// sortedRows is how many rows a page of a sorted list asks for. The last shows that a next page follows.
+const sortedRows = rowsPerPage + 1
 
-type keyedRow struct {
-	listing.Row
-	key string
-}
-
-func (k recordKind) newSortedPage(req *request, o listOrder, after string) (*sortedPage, error) {
-	alphabet, err := req.alphabet()
-	if err != nil {
-		return nil, err
-	}
-	p := &sortedPage{kind: k, order: o, column: slices.Index(listing.Columns(k.Kind), o.column), alphabet: alphabet}
-	if o.column == "sponsor" {
-		if p.registrarKeys, err = req.registrarNames(); err != nil {
-			return nil, err
-		}
-		for id, name := range p.registrarKeys {
-			p.registrarKeys[id] = alphabet.Key(name) + "\x00"
+func (k recordKind) eachOfPage(req *request, tx *store.ReadTx, page *listing.SortedPage, yield func(row) bool) {
+	for _, found := range page.Rows {
+		if !yield(k.rowOf(req, tx, found)) {
+			return
 		}
 	}
-	if after != "" {
-		p.afterKey = p.keyOf(after)
-	}
-	return p, nil
-}
-
-func (p *sortedPage) keyOf(cursor string) string {
-	id, _, _ := strings.Cut(cursor, " ")
-	if !p.kind.isNamed() {
-		return p.registrarKeys[id] + cursor
-	}
-	name := strings.LastIndexByte(cursor, ' ') + 1
-	return p.registrarKeys[id] + cursor[:name] + p.alphabet.Key(cursor[name:])
-}
-
-func (p *sortedPage) add(r *listing.Row) {
-	p.total++
-	cursor := r.Cells[0]
-	if p.column > 0 {
-		cursor = r.Cells[p.column] + " " + cursor
-	}
-	if key := p.keyOf(cursor); p.afterKey == "" || p.order.compare(strings.Compare(key, p.afterKey)) > 0 {
-		if p.kept = append(p.kept, keyedRow{listing.Row{Place: cursor, Cells: r.Cells, Domain: r.Domain}, key}); len(p.kept) == 4*rowsPerPage {
-			p.keepFirst()
-		}
-	}
-}
-
-func (p *sortedPage) keepFirst() {
-	slices.SortFunc(p.kept, func(a, b keyedRow) int { return p.order.compare(strings.Compare(a.key, b.key)) })
-	p.kept = p.kept[:min(len(p.kept), rowsPerPage+1)]
-}
-
-func (p *sortedPage) each(req *request, yield func(row) bool) error {
-	p.keepFirst()
-	return req.view(func(tx *store.ReadTx) error {
-		for i := 0; i < len(p.kept) && yield(p.kind.rowOf(req, tx, &p.kept[i].Row)); {
-			i++
-		}
-		return nil
-	})
 }
 
 // alphabet returns the alphabet by which names are sorted. Its language is that of the first of the
@@ -152,14 +76,23 @@ func (req *request) alphabetIn(tx *store.ReadTx) *listing.Alphabet {
 
 // eachSorted yields the rows of one page, and returns how many the whole list has.
 func (k recordKind) eachSorted(req *request, o listOrder, after string, yield func(row) bool) (total int, err error) {
-	page, err := k.newSortedPage(req, o, after)
-	if err != nil {
-		return 0, err
+	order := listing.Order{Column: o.column, IsDescending: o.isDescending}
+	if o.column == "sponsor" {
+		if order.RegistrarNames, err = req.registrarNames(); err != nil {
+			return 0, err
+		}
 	}
-	if err := k.readWhole(req, page.add); err != nil {
-		return 0, err
-	}
-	return page.total, page.each(req, yield)
+	err = k.readWhole(req, func(ctx context.Context, tx *store.ReadTx, filter *listing.Filter, part *listing.Part) error {
+		part.After, order.Alphabet = after, req.alphabetIn(tx)
+		page, err := filter.Sorted(ctx, tx, part, order, sortedRows)
+		if err != nil {
+			return err
+		}
+		total = page.Total
+		k.eachOfPage(req, tx, page, yield)
+		return nil
+	})
+	return total, err
 }
 
 func (req *request) offersIDNs() (offers bool, err error) {
@@ -181,29 +114,30 @@ func (k recordKind) sortIfShort(req *request, l *list) error {
 		return err
 	}
 	l.Each = func(after string, yield func(row) bool) error {
-		filter, part, errFilter := k.selection(req, req.value)
-		page, err := k.newSortedPage(req, listOrder{column: "name"}, after)
-		if err := cmp.Or(errFilter, err); err != nil {
+		filter, part, err := k.selection(req, req.value)
+		if err != nil {
 			return err
 		}
-		isByName := false
-		stoppedAt := ""
-		part.MaxRead = maxShortListRows
-		err = req.view(func(tx *store.ReadTx) (err error) {
-			if isByName = !filter.IsCreationOrder(tx, part); isByName {
-				stoppedAt, err = filter.EachIn(req.ctx, tx, part, func(r *listing.Row) bool { page.add(r); return true })
+		part.After, part.MaxRead = after, maxShortListRows
+		isSorted := false
+		err = req.view(func(tx *store.ReadTx) error {
+			if filter.IsCreationOrder(tx, part) {
+				return nil
+			}
+			page, err := filter.Sorted(req.ctx, tx, part, listing.Order{Column: "name", Alphabet: req.alphabetIn(tx)}, sortedRows)
+			switch {
+			case err != nil:
+			case page.IsWhole:
+				isSorted, l.downloadSort = true, "name"
+				l.Count = func() (int, bool, error) { return page.Total, true, nil }
+				k.eachOfPage(req, tx, page, yield)
+			default:
+				l.Head.Subtitle += storedOrderNote
 			}
 			return err
 		})
-		switch {
-		case err != nil:
+		if err != nil || isSorted {
 			return err
-		case stoppedAt != "":
-			l.Head.Subtitle += storedOrderNote
-		case isByName:
-			l.downloadSort = "name"
-			l.Count = func() (int, bool, error) { return page.total, true, nil }
-			return page.each(req, yield)
 		}
 		return eachStored(after, yield)
 	}
@@ -214,20 +148,22 @@ func (k recordKind) sortIfShort(req *request, l *list) error {
 // the viewer has not asked for it.
 func (k recordKind) count(req *request) (total int, isKnown bool, err error) {
 	if req.value("count") != "" {
-		err = k.readWhole(req, func(*listing.Row) { total++ })
+		err = k.readWhole(req, func(ctx context.Context, tx *store.ReadTx, filter *listing.Filter, part *listing.Part) (err error) {
+			total, _, err = filter.Total(ctx, tx, part)
+			return err
+		})
 		return total, true, err
 	}
 	filter, part, err := k.selection(req, req.value)
 	if err != nil {
 		return 0, false, err
 	}
-	err = req.view(func(tx *store.ReadTx) error {
+	err = req.view(func(tx *store.ReadTx) (err error) {
 		if total, isKnown = k.storedCount(req, tx); isKnown {
 			return nil
 		}
 		part.MaxRead = maxCountedRows
-		stoppedAt, err := filter.EachIn(req.ctx, tx, part, func(*listing.Row) bool { total++; return true })
-		isKnown = stoppedAt == ""
+		total, isKnown, err = filter.Total(req.ctx, tx, part)
 		return err
 	})
 	return total, isKnown, err

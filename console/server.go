@@ -31,6 +31,7 @@ import (
 // State is the node's copy of the registry.
 type State interface {
 	View(func(*store.ReadTx) error) error
+	LongView(context.Context, func(context.Context, *store.ReadTx) error) error
 }
 
 // Cluster gives the console access to the other nodes and to the log.

@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"slices"
 	"time"
 
 	"cadastre/registry"
@@ -81,6 +82,23 @@ func (tx *ReadTx) EachNotice(queue NoticeQueue, fn func(*registry.Notice) bool) 
 // EachNoticeBack is EachNotice with the latest first.
 func (tx *ReadTx) EachNoticeBack(queue NoticeQueue, fn func(*registry.Notice) bool) {
 	tx.scanBack(queue.key(), nil, tx.queuedNotices(fn))
+}
+
+// EachNoticeSince calls fn for the notices of the given kinds that stand in a queue at a time or later,
+// the earliest first. Of other notices it reads only the keys. It is for views only.
+func (tx *ReadTx) EachNoticeSince(queue NoticeQueue, since time.Time, kinds []string, fn func(*registry.Notice)) {
+	visit := tx.queuedNotices(func(n *registry.Notice) bool {
+		fn(n)
+		return true
+	})
+	after := ""
+	if since.UnixMilli() > 0 {
+		after = string(uintRow(uint64(since.UnixMilli())))
+	}
+	tx.scanKeys(queue.key(), after, func(rest []byte) bool {
+		kind, _, _ := bytes.Cut(afterSeparator(skipBytes(rest, 8)), []byte{separator})
+		return !slices.Contains(kinds, string(kind)) || visit(rest, nil)
+	})
 }
 
 func (tx *ReadTx) queuedNotices(fn func(*registry.Notice) bool) func(rest, _ []byte) bool {

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"slices"
 	"time"
 
@@ -135,6 +136,19 @@ func (tx *ReadTx) EachPlanItem(plan, from uint64, fn func(position uint64, item 
 	tx.scan(tablePlanItem.key().uint(plan), tablePlanItem.key().uint(plan).uint(from), func(rest, value []byte) bool {
 		return fn(decodeUint("item of a plan", rest), value)
 	})
+}
+
+// PlanItemsWith returns the positions of those among the first limit items of a plan whose encoding
+// contains a text. It is for views only.
+func (tx *ReadTx) PlanItemsWith(plan uint64, text string, limit uint64) (positions []uint64) {
+	prefix := tablePlanItem.key().uint(plan)
+	tx.eachStoredRowIn(prefix, slices.Clone(prefix).uint(limit), func(k, item []byte) bool {
+		if bytes.Contains(item, []byte(text)) {
+			positions = append(positions, decodeUint("item of a plan", k[len(prefix):]))
+		}
+		return true
+	})
+	return positions
 }
 
 // ForgetPlan deletes up to limit items of a plan that is not running. With the last item, it

@@ -128,7 +128,12 @@ func HasContact(tx *store.ReadTx, name registry.DomainName, id registry.ContactI
 // DomainStatuses returns the explicit statuses and those that follow from the rest
 // (RFC 5731 section 2.3, RFC 3915 section 3.1).
 func DomainStatuses(d *registry.Domain, now time.Time) []string {
-	all := make([]string, 0, len(d.Statuses)+2)
+	return DomainStatusesInto(make([]string, 0, len(d.Statuses)+2), d, now)
+}
+
+// DomainStatusesInto is DomainStatuses with a buffer, which it overwrites.
+func DomainStatusesInto(buffer []string, d *registry.Domain, now time.Time) []string {
+	all := buffer[:0]
 	for _, s := range d.Statuses.Shown() {
 		all = append(all, string(s))
 	}

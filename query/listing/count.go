@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 
 	"cadastre/registry"
 	"cadastre/store"
@@ -23,8 +24,8 @@ type Count struct {
 }
 
 // Count counts the domains that pass the filter, by TLD, registrar and status. The count for AnyStatus comes
-// first. Count reads the domains, because counters would slow down every create, and a grace period
-// ends without a write.
+// first. Count reads the outlines of the domains, because counters would slow down every create,
+// and a grace period ends without a write.
 func (f *Filter) Count(ctx context.Context, tx *store.ReadTx) ([]Count, error) {
 	if f.kind != registry.KindDomain {
 		return nil, &registry.Error{
@@ -32,20 +33,9 @@ func (f *Filter) Count(ctx context.Context, tx *store.ReadTx) ([]Count, error) {
 			Reason: "only domains are counted",
 		}
 	}
-	if err := f.checkNamed(tx); err != nil {
+	counted, err := f.countByStatus(ctx, tx)
+	if err != nil {
 		return nil, err
-	}
-	w := &walk{ctx: ctx, Part: &Part{}}
-	counted := map[Count]uint64{}
-	f.eachDomain(tx, w, func(d *registry.Domain, statuses []string) bool {
-		counted[Count{TLD: d.TLD, Sponsor: d.Sponsor, Status: AnyStatus}]++
-		for _, s := range statuses {
-			counted[Count{TLD: d.TLD, Sponsor: d.Sponsor, Status: s}]++
-		}
-		return true
-	})
-	if w.err != nil {
-		return nil, w.err
 	}
 	rank := func(c Count) int {
 		if c.Status == AnyStatus {
@@ -65,4 +55,44 @@ func (f *Filter) Count(ctx context.Context, tx *store.ReadTx) ([]Count, error) {
 		keys[i].Domains = counted[keys[i]]
 	}
 	return keys, nil
+}
+
+// countByStatus returns the numbers of domains, under keys whose Domains is zero.
+func (f *Filter) countByStatus(ctx context.Context, tx *store.ReadTx) (map[Count]uint64, error) {
+	// A group is a TLD, a registrar and all statuses of a domain, with zero bytes between them.
+	groups := map[string]*uint64{}
+	var group []byte
+	w := wholeWalk(ctx, &Part{})
+	err := f.each(tx, w, func(o *store.Outline) bool {
+		head := o.Head()
+		group = append(append(append(group[:0], head.TLD...), 0), head.Sponsor...)
+		for _, status := range w.statusesOf(o.State()) {
+			group = append(append(group, 0), status...)
+		}
+		if domains := groups[string(group)]; domains != nil {
+			*domains++
+		} else {
+			groups[string(group)] = new(uint64(1))
+		}
+		return true
+	})
+	counted := map[Count]uint64{}
+	for group, domains := range groups {
+		words := strings.Split(group+"\x00"+AnyStatus, "\x00")
+		for _, status := range words[2:] {
+			counted[Count{TLD: registry.DomainName(words[0]), Sponsor: registry.RegistrarID(words[1]), Status: status}] += *domains
+		}
+	}
+	return counted, err
+}
+
+// Total returns how many objects of a part pass the filter, whatever part.After says. isWhole is
+// false if it has stopped at part.MaxRead.
+func (f *Filter) Total(ctx context.Context, tx *store.ReadTx, part *Part) (total int, isWhole bool, err error) {
+	w := wholeWalk(ctx, part)
+	err = f.each(tx, w, func(*store.Outline) bool {
+		total++
+		return true
+	})
+	return total, !w.isStopped, err
 }

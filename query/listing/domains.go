@@ -9,77 +9,67 @@ import (
 	"cadastre/store"
 )
 
-// eachDomain calls fn for each domain that passes the filter, with its statuses, until fn returns false.
-// It reads through the index that suits the filter best.
-func (f *Filter) eachDomain(tx *store.ReadTx, w *walk, fn func(d *registry.Domain, statuses []string) bool) {
-	now := tx.Now()
+// maxIndexedDeadlines is the number of names with a verification deadline up to which a list finds
+// them by their index. Each page has to sort them all, which takes some milliseconds.
+const maxIndexedDeadlines = 20_000
 
-	// The three functions below report whether the walk goes on. They return true for a domain that they skip.
-	visitDomain := func(d *registry.Domain) bool {
-		if !f.passesDomain(d) || !w.isWithin(d.TLD) {
-			return true
-		}
-		if w.Keeps != nil && !w.Keeps(d) {
-			return true
-		}
-		statuses := disclose.DomainStatuses(d, now)
-		if f.status != "" && !slices.Contains(statuses, f.status) {
-			return true
-		}
-		return fn(d, statuses)
-	}
-	lookUp := func(name registry.DomainName) bool {
-		if !f.namePart.isIn(name) || !w.Prefix.Matches(string(name)) {
+// eachDomain calls fn for the domains in the walk's present range that may pass the filter, until fn
+// returns false. It reads through the index that suits the filter best.
+func (f *Filter) eachDomain(tx *store.ReadTx, w *walk, fn func(*store.Outline) bool) {
+	// The functions below report whether the walk goes on. They return true for a domain that they skip.
+	lookUp := func(name registry.DomainName, find func(string) (*store.Outline, bool)) bool {
+		if !f.namePart.isIn([]byte(name)) || !w.Prefix.Matches(string(name)) {
 			return true
 		}
 		w.read += lookUpRows
-		d, found := tx.Domain(name)
-		if !found {
-			return true
-		}
-		return visitDomain(d)
+		o, found := find(string(name))
+		return !found || fn(o)
 	}
-	visitName := func(name registry.DomainName) bool {
-		if !w.advanceToName(string(name)) {
-			return false
+	seek := w.objects.Seek
+	visitName := func(name registry.DomainName) bool { return w.advanceToName([]byte(name)) && lookUp(name, seek) }
+	visitSorted := func(names []registry.DomainName) {
+		after := w.start()
+		for _, name := range names {
+			if string(name) > after && f.mayBeInTLD(name) && !visitName(name) {
+				return
+			}
 		}
-		return lookUp(name)
 	}
 
+	var withDeadline []registry.DomainName
+	knowsDeadlines := false
+	if f.verification != "" {
+		withDeadline, knowsDeadlines = tx.AllNamesWithDeadline(maxIndexedDeadlines)
+	}
 	switch {
+	case knowsDeadlines && (len(withDeadline) == 0 || !f.IsCreationOrder(tx, w.Part)):
+		visitSorted(withDeadline)
 	case f.nameServer != "":
 		eachDelegatedTo(tx, f.nameServer, w.start(), visitName)
 	case f.contact != "":
 		tx.EachContactUser(f.contact, w.start(), visitName)
 	case f.IsCreationOrder(tx, w.Part):
 		tx.EachNameOf(f.registrar, w.After, func(place string, name registry.DomainName) bool {
-			if !w.advanceTo(place) {
+			if !w.advanceTo([]byte(place)) {
 				return false
 			}
-			if f.tld != "" && name.Parent() != f.tld {
+			if _, hasDeadline := slices.BinarySearch(withDeadline, name); !f.mayBeInTLD(name) || (knowsDeadlines && !hasDeadline) {
 				return true
 			}
-			return lookUp(name)
+			return lookUp(name, w.objects.Get)
 		})
 	case f.hasSmallShare(tx, w.Part):
-		for _, name := range f.sortedNames(tx, w.start()) {
-			if !visitName(name) {
-				return
-			}
-		}
+		visitSorted(tx.SortedNamesOf(f.registrar))
 	case f.namePart != nil, w.names.hasEncodedNames():
 		f.namePart.eachName(tx, w, visitName)
 	default:
-		tx.EachDomainAfter(w.start(), func(d *registry.Domain) bool {
-			if !w.advanceToName(string(d.Name)) {
-				return false
-			}
-			if !w.Prefix.Matches(string(d.Name)) {
-				return true
-			}
-			return visitDomain(d)
-		})
+		w.scan(fn)
 	}
+}
+
+// mayBeInTLD saves looking up a domain that cannot pass the filter by TLD.
+func (f *Filter) mayBeInTLD(name registry.DomainName) bool {
+	return f.tld == "" || name.Parent() == f.tld
 }
 
 // hasSmallShare reports whether the filter names a registrar with so few names that looking them up is
@@ -91,18 +81,6 @@ func (f *Filter) hasSmallShare(tx *store.ReadTx, part *Part) bool {
 	}
 	own, all := tx.ShareOfNames(f.registrar)
 	return own*lookUpRows < all
-}
-
-// sortedNames returns the registrar's names that come after the given name, in order.
-func (f *Filter) sortedNames(tx *store.ReadTx, after string) (names []registry.DomainName) {
-	tx.EachNameOf(f.registrar, "", func(_ string, name registry.DomainName) bool {
-		if string(name) > after && (f.tld == "" || name.Parent() == f.tld) {
-			names = append(names, name)
-		}
-		return true
-	})
-	slices.Sort(names)
-	return names
 }
 
 // IsCreationOrder reports whether the part has a registrar's domains in the order of their
@@ -141,7 +119,8 @@ func eachDelegatedTo(tx *store.ReadTx, server registry.DomainName, after string,
 	}
 }
 
-func domainCells(tx *store.ReadTx, d *registry.Domain, statuses []string) []string {
+func domainCells(tx *store.ReadTx, d *registry.Domain) []string {
+	statuses := disclose.DomainStatuses(d, tx.Now())
 	freeAt := ""
 	if tld, found := tx.TLD(d.TLD); found {
 		freeAt = formatTime(disclose.FreeAt(tx, tld, d))

@@ -7,6 +7,7 @@ import (
 
 	"cadastre/internal/timetext"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 // Parameter is something by which lists are filtered. A flag has hyphens where its name has
@@ -152,50 +153,66 @@ func domainStatuses() []string {
 	}
 }
 
-// passes reports whether an object passes the filter by registrar, which all kinds of objects have.
-func (f *Filter) passes(p *registry.Provenance) bool {
-	return f.registrar == "" || p.Sponsor == f.registrar
-}
-
-// passesDomain reports whether a domain passes all parameters except the status.
-func (f *Filter) passesDomain(d *registry.Domain) bool {
+// passes reports whether an object passes the filter and belongs to the walk's part. It reads no more
+// of the object than that takes.
+func (f *Filter) passes(o *store.Outline, w *walk) bool {
 	switch {
-	case !f.passes(&d.Provenance):
+	case !w.Prefix.matchesKey(o.Key):
 		return false
-	case f.tld != "" && d.TLD != f.tld:
+	case f.registrar != "" && string(o.Head().Sponsor) != string(f.registrar):
 		return false
-	case !f.passesDeadline(d.Verification):
-		return false
-	case !f.namePart.isIn(d.Name):
-		return false
-	case !f.expiresBefore.IsZero() && !expiresBefore(d, f.expiresBefore):
-		return false
-	case !f.createdSince.IsZero() && d.CreatedAt.Before(f.createdSince):
-		return false
-	case !f.changedSince.IsZero() && !hasChangedSince(d, f.changedSince):
-		return false
-	case f.nameServer != "" && !slices.Contains(d.NameServerNames(), f.nameServer):
-		return false
-	case f.contact != "" && !hasContact(d, f.contact):
-		return false
+	case f.kind == registry.KindDomain:
+		return f.passesDomain(o, w) && f.passesState(o, w)
+	case f.kind == registry.KindHost:
+		return len(w.TLDs) == 0 || w.isWithin([]byte(o.Host().Superordinate.Parent()))
 	default:
-		return true
+		return f.verification == "" || f.passesChecks(o.Checks())
 	}
 }
 
-func expiresBefore(d *registry.Domain, at time.Time) bool {
+// passesDomain reports whether a domain passes the parameters about its name, dates, name servers and contacts.
+func (f *Filter) passesDomain(o *store.Outline, w *walk) bool {
+	switch {
+	case f.tld != "" && string(o.Head().TLD) != string(f.tld):
+		return false
+	case len(w.TLDs) > 0 && !w.isWithin(o.Head().TLD):
+		return false
+	case !f.namePart.isIn(o.Key):
+		return false
+	case !f.expiresBefore.IsZero() && !expiresBefore(o.Head(), f.expiresBefore):
+		return false
+	case !f.createdSince.IsZero() && o.Head().CreatedAt.Before(f.createdSince):
+		return false
+	case !f.changedSince.IsZero() && !hasChangedSince(o.Head(), f.changedSince):
+		return false
+	case f.nameServer != "" && !o.HasNameServer(f.nameServer):
+		return false
+	default:
+		return f.contact == "" || o.HasContact(f.contact)
+	}
+}
+
+// passesState reports whether a domain passes the conditions on its state.
+func (f *Filter) passesState(o *store.Outline, w *walk) bool {
+	if f.status == "" && f.verification == "" && w.Keeps == nil {
+		return true
+	}
+	d := o.State()
+	switch {
+	case !f.passesDeadline(d.Verification):
+		return false
+	case w.Keeps != nil && !w.Keeps(d):
+		return false
+	default:
+		return f.status == "" || slices.Contains(w.statusesOf(d), f.status)
+	}
+}
+
+func expiresBefore(d *store.Head, at time.Time) bool {
 	return !d.ExpiresAt.IsZero() && d.ExpiresAt.Before(at)
 }
 
 // hasChangedSince reports whether a domain was created, updated or transferred at the given time or later.
-func hasChangedSince(d *registry.Domain, at time.Time) bool {
+func hasChangedSince(d *store.Head, at time.Time) bool {
 	return !d.CreatedAt.Before(at) || !d.UpdatedAt.Before(at) || !d.TransferredAt.Before(at)
-}
-
-// hasContact reports whether a domain has the contact in any role.
-func hasContact(d *registry.Domain, id registry.ContactID) bool {
-	if d.Registrant.Key() == id.Key() {
-		return true
-	}
-	return slices.ContainsFunc(d.Contacts, func(c registry.DomainContact) bool { return c.ID.Key() == id.Key() })
 }

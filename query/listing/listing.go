@@ -1,6 +1,7 @@
 // Package listing finds the objects of the register that pass a filter and makes a row of each: for
 // the command line, the reports that registrars fetch, and whatever else shows lists. Rows come by
-// name, and are passed on as they are read.
+// name, and are passed on as they are read. Filters, counts and sorts read only outlines of objects
+// (store.Outline); an object is decoded when it becomes a row.
 //
 // Start with listing.go.
 package listing

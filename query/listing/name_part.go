@@ -68,21 +68,20 @@ func (p *NamePart) Index(name []byte) int {
 }
 
 // isIn reports whether the name contains the part. Every name contains the nil part.
-func (p *NamePart) isIn(name registry.DomainName) bool { return p == nil || p.Index([]byte(name)) >= 0 }
+func (p *NamePart) isIn(name []byte) bool { return p == nil || p.Index(name) >= 0 }
 
-// eachName calls fn, in order, for the names that contain the part and have the walk's prefix. It decodes
-// no domain, so one page gets ten times as far as with other filters.
+// eachName calls fn, in order, for the names that contain the part and have the walk's prefix. It reads
+// only keys, so one page gets ten times as far as with other filters.
 func (p *NamePart) eachName(tx *store.ReadTx, w *walk, fn func(registry.DomainName) bool) {
 	skipped := 0
 	tx.EachDomainName(w.start(), func(name []byte) bool {
-		hasPart := p == nil || p.Index(name) >= 0
-		if hasPart && (w.Prefix.isEmpty() || w.Prefix.Matches(string(name))) {
+		if p.isIn(name) && w.Prefix.matchesKey(name) {
 			return fn(registry.DomainName(name))
 		}
 		skipped++
 		if skipped%namesPerRow != 0 { // only every few skipped names count as a row that was read
 			return true
 		}
-		return w.advanceToName(string(name))
+		return w.advanceToName(name)
 	})
 }

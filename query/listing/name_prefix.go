@@ -95,6 +95,9 @@ func (p Prefix) Matches(name string) bool {
 	return strings.HasPrefix(written, p.written) || (p.ignoresAccents && strings.HasPrefix(WithoutAccents(written), p.written))
 }
 
+// matchesKey is Matches for a name that is no string yet.
+func (p Prefix) matchesKey(name []byte) bool { return p.isEmpty() || p.Matches(string(name)) }
+
 func (p Prefix) isEmpty() bool { return len(p.ranges) == 0 }
 
 // Has reports whether the stored name is in the range.

@@ -8,14 +8,24 @@ import (
 	"cadastre/store"
 )
 
-// eachHost calls fn for the hosts that come after a name, until fn returns false. It leaves out the hosts of
-// other registrars only if there is an index for this, so the caller must still apply the filter.
-func (f *Filter) eachHost(tx *store.ReadTx, after string, fn func(*registry.Host) bool) {
-	if f.registrar == "" || !tx.FindsByRegistrar("") {
-		tx.EachHostAfter(after, fn)
-		return
+// eachOther is eachDomain for hosts, contacts and organisations.
+func (f *Filter) eachOther(tx *store.ReadTx, w *walk, fn func(*store.Outline) bool) {
+	visitKey := func(key []byte) bool {
+		if !w.advanceToName(key) {
+			return false
+		}
+		o, found := w.objects.Seek(string(key))
+		return !found || fn(o)
 	}
-	tx.EachHostOf(f.registrar, after, func(_ string, h *registry.Host) bool { return fn(h) })
+	switch {
+	case f.kind != registry.KindHost && len(w.TLDs) > 0: // contacts and organisations are in no TLD
+	case f.registrar != "" && f.kind == registry.KindHost && tx.FindsByRegistrar(""):
+		tx.EachHostNameOf(f.registrar, w.start(), visitKey)
+	case f.registrar != "" && f.kind == registry.KindContact:
+		tx.EachContactKeyOf(f.registrar, w.start(), visitKey)
+	default:
+		w.scan(fn)
+	}
 }
 
 func hostCells(tx *store.ReadTx, h *registry.Host) []string {

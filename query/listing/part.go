@@ -1,16 +1,19 @@
 package listing
 
 import (
+	"bytes"
 	"context"
 	"slices"
+	"time"
 
+	"cadastre/query/disclose"
 	"cadastre/registry"
 	"cadastre/store"
 )
 
 const (
-	// contextInterval is the number of objects between two checks of the context: some
-	// milliseconds' worth.
+	// contextInterval is the number of objects between two checks of the context: at most
+	// some milliseconds' worth.
 	contextInterval = 1024
 	// lookUpRows is the number of scanned rows that take as long as looking up one object from an
 	// index.
@@ -28,7 +31,8 @@ type Part struct {
 	// CreationOrder asks for a registrar's domains in the order of their creation, which needs no
 	// scan.
 	CreationOrder bool
-	// Keeps is a further condition for domains. It may be nil.
+	// Keeps is a further condition on the state of domains, and gets what store.Outline.State returns.
+	// It may be nil.
 	Keeps func(*registry.Domain) bool
 	// MaxRead is the number of rows after which the walk stops. Zero means no limit.
 	MaxRead int
@@ -46,106 +50,76 @@ type Row struct {
 // EachIn calls fn for each object of a part that passes the filter, until fn returns false. If EachIn
 // stops because it has read part.MaxRead rows, it returns the place after which to go on.
 func (f *Filter) EachIn(ctx context.Context, tx *store.ReadTx, part *Part, fn func(*Row) bool) (stoppedAt string, err error) {
-	if err := f.checkNamed(tx); err != nil {
+	w := &walk{ctx: ctx, Part: part}
+	var row Row
+	err = f.each(tx, w, func(o *store.Outline) bool {
+		row = f.rowOf(tx, o)
+		row.Place = string(w.place)
+		return fn(&row)
+	})
+	if !w.isStopped {
 		return "", err
 	}
-	w := &walk{ctx: ctx, Part: part}
-	row := &Row{}
+	return max(row.Place, w.vaguePlace(f.IsCreationOrder(tx, part))), err
+}
+
+// rowOf decodes an object, and returns its row without a place.
+func (f *Filter) rowOf(tx *store.ReadTx, o *store.Outline) Row {
+	switch f.kind {
+	case registry.KindDomain:
+		d := o.Domain()
+		return Row{Cells: append(domainCells(tx, d), f.deadlineCells(d.Verification)...), Domain: d}
+	case registry.KindHost:
+		return Row{Cells: hostCells(tx, o.Host())}
+	case registry.KindContact:
+		c := o.Contact()
+		return Row{Cells: append(contactCells(tx, c), f.checkCells(c.Checks)...)}
+	default:
+		return Row{Cells: orgCells(tx, o.Org())}
+	}
+}
+
+// each calls fn with the outline of each object of the walk that passes the filter, until fn returns false.
+func (f *Filter) each(tx *store.ReadTx, w *walk, fn func(*store.Outline) bool) error {
+	if err := f.checkNamed(tx); err != nil {
+		return err
+	}
+	w.now = tx.Now()
 	wantsMore := true
-	emit := func(cells []string) bool {
-		row.Place = w.place
-		row.Cells = cells
-		wantsMore = fn(row)
+	visit := func(o *store.Outline) bool {
+		if f.passes(o, w) {
+			wantsMore = fn(o)
+		}
 		return wantsMore
 	}
-	for _, names := range part.Prefix.Ranges() {
-		w.names = names
-		f.eachInRange(tx, w, row, emit)
-		if !wantsMore || w.isStopped || w.err != nil {
-			break
-		}
-	}
-	if !w.isStopped {
-		return "", w.err
-	}
-	return max(row.Place, w.vaguePlace(f.IsCreationOrder(tx, part))), w.err
-}
-
-// eachInRange emits the cells of each object in the walk's present range that passes the filter.
-func (f *Filter) eachInRange(tx *store.ReadTx, w *walk, row *Row, emit func(cells []string) bool) {
-	switch {
-	case f.kind == registry.KindDomain:
-		f.eachDomain(tx, w, func(d *registry.Domain, statuses []string) bool {
-			row.Domain = d
-			return emit(append(domainCells(tx, d, statuses), f.deadlineCells(d.Verification)...))
-		})
-	case f.kind == registry.KindHost:
-		f.emitHosts(tx, w, emit)
-	case len(w.TLDs) > 0: // contacts and organisations are in no TLD
-	case f.kind == registry.KindContact:
-		f.emitContacts(tx, w, emit)
-	default:
-		f.emitOrgs(tx, w, emit)
-	}
-}
-
-func (f *Filter) emitHosts(tx *store.ReadTx, w *walk, emit func(cells []string) bool) {
-	f.eachHost(tx, w.start(), func(h *registry.Host) bool {
-		isWanted := f.passes(&h.Provenance) && w.isWithin(h.Superordinate.Parent()) && w.Prefix.Matches(string(h.Name))
-		if !w.advanceToName(string(h.Name)) {
-			return false
-		}
-		if !isWanted {
-			return true
-		}
-		return emit(hostCells(tx, h))
-	})
-}
-
-func (f *Filter) emitContacts(tx *store.ReadTx, w *walk, emit func(cells []string) bool) {
-	visit := func(c *registry.Contact) bool {
-		if !f.passesChecks(c.Checks) {
-			return true
-		}
-		return emit(append(contactCells(tx, c), f.checkCells(c.Checks)...))
-	}
-	if f.registrar == "" {
-		tx.EachContactFrom("", w.start(), func(c *registry.Contact) bool {
-			if !w.advanceToName(c.ID.Key()) {
-				return false
+	tx.ReadOutlines(f.kind, func(objects *store.Outlines) {
+		w.objects = objects
+		for _, names := range w.Prefix.Ranges() {
+			w.names = names
+			if f.kind == registry.KindDomain {
+				f.eachDomain(tx, w, visit)
+			} else {
+				f.eachOther(tx, w, visit)
 			}
-			return visit(c)
-		})
-		return
-	}
-	tx.EachContactNamed(store.IDsSponsoredBy(f.registrar), "", w.start(), func(place string, id registry.ContactID) bool {
-		c, found := tx.Contact(id)
-		if !w.advanceToName(place) {
-			return false
+			if !wantsMore || w.isStopped || w.err != nil {
+				return
+			}
 		}
-		if !found {
-			return true
-		}
-		return visit(c)
 	})
-}
-
-func (f *Filter) emitOrgs(tx *store.ReadTx, w *walk, emit func(cells []string) bool) {
-	tx.EachOrgAfter(w.start(), func(o *registry.Org) bool {
-		if !w.advanceToName(o.ID.Key()) {
-			return false
-		}
-		if !f.passes(&o.Provenance) {
-			return true
-		}
-		return emit(orgCells(tx, o))
-	})
+	return w.err
 }
 
 // walk tracks a pass over many objects. The pass ends with its context, or when it has read MaxRead rows.
 type walk struct {
 	*Part
-	ctx context.Context
+	ctx     context.Context
+	objects *store.Outlines
+	// prefersLastFirst lets a wholeWalk begin with the last name.
+	prefersLastFirst bool
+	// now is the registry's time.
+	now time.Time
+	// statuses is the buffer of statusesOf.
+	statuses []string
 	// examined counts the places that the walk has come to.
 	examined int
 	// read is the work so far, in rows. Looking up an object counts as lookUpRows rows.
@@ -153,12 +127,36 @@ type walk struct {
 	// names is the range of the prefix that is being read.
 	names Range
 	// place is the current position.
-	place string
+	place []byte
 	// halfway is the position after half of MaxRead.
-	halfway string
+	halfway []byte
 	// isStopped is set if the walk ended because of MaxRead.
 	isStopped bool
 	err       error
+}
+
+// wholeWalk returns a walk over a part from its beginning, for a caller that needs no order.
+func wholeWalk(ctx context.Context, part *Part) *walk {
+	whole := *part
+	whole.After = ""
+	whole.CreationOrder = part.CreationOrder && part.MaxRead > 0 // without a limit, there are faster ways
+	return &walk{ctx: ctx, Part: &whole}
+}
+
+// scan calls fn for all objects in the present range, until fn returns false.
+func (w *walk) scan(fn func(*store.Outline) bool) {
+	visit := func(o *store.Outline) bool { return w.advanceToName(o.Key) && fn(o) }
+	if w.prefersLastFirst && w.Prefix.isEmpty() {
+		w.objects.EachBack(visit)
+		return
+	}
+	w.objects.EachAfter(w.start(), visit)
+}
+
+// statusesOf returns the statuses of a domain, which are valid until the next call.
+func (w *walk) statusesOf(d *registry.Domain) []string {
+	w.statuses = disclose.DomainStatusesInto(w.statuses, d, w.now)
+	return w.statuses
 }
 
 // start returns the name after which the present range is read.
@@ -166,23 +164,23 @@ func (w *walk) start() string { return w.names.Start(w.After) }
 
 // advanceToName moves the walk to a name, and reports whether the walk goes on. It does not go on beyond
 // the present range.
-func (w *walk) advanceToName(name string) bool {
-	if !w.names.Has(name) {
+func (w *walk) advanceToName(name []byte) bool {
+	if !bytes.HasPrefix(name, []byte(w.names)) {
 		return false
 	}
 	return w.advanceTo(name)
 }
 
 // advanceTo moves the walk to a place, and reports whether the walk goes on.
-func (w *walk) advanceTo(place string) bool {
+func (w *walk) advanceTo(place []byte) bool {
 	w.isStopped = w.MaxRead > 0 && w.read >= w.MaxRead
 	if w.isStopped {
 		return false
 	}
 	if w.read <= w.MaxRead/2 {
-		w.halfway = place
+		w.halfway = append(w.halfway[:0], place...)
 	}
-	w.place = place
+	w.place = append(w.place[:0], place...)
 	w.read++
 	w.examined++
 	if w.examined%contextInterval == 1 {
@@ -199,13 +197,13 @@ func (w *walk) vaguePlace(isCreationOrder bool) string {
 	if isCreationOrder {
 		length += store.PlaceDigits
 	}
-	for length < len(w.place) && w.place[:length] <= w.halfway {
+	for length < len(w.place) && bytes.Compare(w.place[:length], w.halfway) <= 0 {
 		length++
 	}
-	return w.place[:length]
+	return string(w.place[:length])
 }
 
-// isWithin reports whether the part includes the TLD.
-func (w *walk) isWithin(tld registry.DomainName) bool {
-	return len(w.TLDs) == 0 || slices.Contains(w.TLDs, tld)
+// isWithin reports whether one of the part's TLDs is the given one.
+func (w *walk) isWithin(tld []byte) bool {
+	return slices.ContainsFunc(w.TLDs, func(own registry.DomainName) bool { return string(own) == string(tld) })
 }

@@ -38,8 +38,6 @@ func (f *Filter) passesDeadline(v *registry.VerificationDeadline) bool {
 // passesChecks reports whether a contact with these checks passes the filter by verification.
 func (f *Filter) passesChecks(checks registry.ContactChecks) bool {
 	switch f.verification {
-	case "":
-		return true
 	case "due":
 		return slices.ContainsFunc(checks, func(c registry.ContactCheck) bool { return c.IsOpen() })
 	case "failed":

@@ -92,6 +92,8 @@ func RefusalWithWrittenNames(text string) string {
 type Alphabet struct {
 	collator *collate.Collator
 	buffer   collate.Buffer
+	// isByteOrder is the result of followsBytes, nil until that is first called.
+	isByteOrder *bool
 }
 
 // NewAlphabet returns the alphabet of a language such as "sv". An empty or unknown language gets

@@ -1,6 +1,8 @@
 package visible
 
 import (
+	"slices"
+
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -26,15 +28,17 @@ func (v *View) Plan(number uint64) (*Plan, bool) {
 const maxSearchedItems = 20_000
 
 // PlanHasDomain reports whether the viewer may see the plan, and the domain is among its first maxSearchedItems objects.
-func (v *View) PlanHasDomain(number uint64, name registry.DomainName) (has bool) {
+func (v *View) PlanHasDomain(number uint64, name registry.DomainName) bool {
 	if _, isSeen := v.Plan(number); !isSeen {
 		return false
 	}
-	core.EachPlanItem(v.tx, number, 0, func(position uint64, item *fsmpb.PlanItem) bool {
-		has = item.GetName() == string(name) && item.GetKind() == uint32(registry.KindDomain)
-		return !has && position+1 < maxSearchedItems
+	return slices.ContainsFunc(v.tx.PlanItemsWith(number, string(name), maxSearchedItems), func(position uint64) (isDomain bool) {
+		core.EachPlanItem(v.tx, number, position, func(_ uint64, item *fsmpb.PlanItem) bool {
+			isDomain = item.GetName() == string(name) && item.GetKind() == uint32(registry.KindDomain)
+			return false
+		})
+		return isDomain
 	})
-	return has
 }
 
 // EachPlan calls fn for the visible plans with numbers below before, the latest first, until fn

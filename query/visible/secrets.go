@@ -86,8 +86,9 @@ func (v *View) linksOfRequests(add func(registry.Secret)) {
 // weeks, since no valid link is older.
 func (v *View) linksInMail(add func(registry.Secret)) {
 	now := v.tx.LeaderNow()
+	withLinks := []string{registry.NoticeLogin, registry.NoticeVerification}
 	for _, queue := range store.NoticeQueues() {
-		v.tx.EachNoticeBack(queue, func(n *registry.Notice) bool {
+		v.tx.EachNoticeSince(queue, now.Add(-registry.LinkLife), withLinks, func(n *registry.Notice) {
 			if kind, expiresAt, hasLink := n.HasLinkAt(now); hasLink {
 				s := registry.Secret{ID: kind.ID(string(n.Recipient)), Purpose: n.Subject, CreatedBy: byRegistry, CreatedAt: n.QueuedAt, ExpiresAt: expiresAt}
 				_, s.Holder = n.Recipient.Parts()
@@ -96,7 +97,6 @@ func (v *View) linksInMail(add func(registry.Secret)) {
 				}
 				add(s)
 			}
-			return now.Sub(n.At) < registry.LinkLife
 		})
 	}
 }
@@ -122,21 +122,29 @@ func (v *View) transferCodes(about string, add func(registry.Secret)) {
 			addCode(registry.Secret{ID: registry.SecretContactCode.ID(string(c.ID)), Holder: string(c.ID), Purpose: name}, &c.Provenance, c.AuthInfo)
 		}
 	}
-	addName := func(_ string, name registry.DomainName) bool {
+	addName := func(name registry.DomainName) {
 		if d, found := v.tx.Domain(name); found {
 			addCode(registry.Secret{ID: registry.SecretTransferCode.ID(string(name)), Holder: string(d.Registrant), Purpose: string(name)}, &d.Provenance, d.AuthInfo)
 			for _, c := range v.tx.ContactsWithCode(d) {
 				addContact(c, string(name))
 			}
 		}
-		return true
 	}
-	addName("", registry.DomainName(about))
+	addName(registry.DomainName(about))
 	if c, found := v.tx.Contact(registry.ContactID(about)); found {
 		addContact(c, "")
 	}
-	if house, found := v.tx.HouseRegistrar(); found {
-		v.tx.EachNameOf(house.ID, "", addName)
+	house, found := v.tx.HouseRegistrar()
+	if !found {
+		return
+	}
+	if withCode := v.tx.NamesWithCode(house.ID); len(withCode) > 0 {
+		v.tx.EachNameOf(house.ID, "", func(_ string, name registry.DomainName) bool {
+			if withCode[name] {
+				addName(name)
+			}
+			return true
+		})
 	}
 }
 
