@@ -196,7 +196,7 @@ func (o *offsiteBackups) state() *clusterpb.OffsiteState {
 	}
 	out := &clusterpb.OffsiteState{
 		Destination: o.cfg.Destination, AppliedIndex: status.AppliedIndex, Problem: status.Problem, IsHeld: status.IsHeld,
-		SinceMs: status.Since.UnixMilli(), SentBytes: status.SentBytes, SentCopies: status.SentCopies,
+		SinceMs: status.Since.UnixMilli(), SentBytes: status.SentBytes, SentCopies: status.SentCopies, VersionsUnknown: status.VersionsUnknown,
 	}
 	if !status.StateAt.IsZero() {
 		out.StateAtMs = status.StateAt.UnixMilli()

@@ -86,6 +86,7 @@ func Find(ctx context.Context, file *RecoveryFile, choice Choice) (*Found, error
 	if err := cmp.Or(f.outage, err); err != nil {
 		return nil, err
 	}
+	found.VersionsUnknown = f.versions[found.Newest.Name][0].VersionsUnknown
 	found.GoesBack = !choice.Before.IsZero() || found.Copy != found.Newest
 	return found, nil
 }

@@ -50,6 +50,9 @@ type Found struct {
 	// Skipped says why the erasures and keys of an even newer copy could not be used. It is nil if
 	// there is no such copy.
 	Skipped error
+	// VersionsUnknown says why the search saw no old versions of objects, if it did not. It then
+	// also saw no copy that somebody has deleted under Object Lock.
+	VersionsUnknown string
 }
 
 // SenderSettings are the settings that one node has sent.

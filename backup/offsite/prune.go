@@ -40,6 +40,7 @@ func (s *Sender) prune(ctx context.Context) error {
 	if err := stored.checkSizes(&s.chain.last); err != nil {
 		return err
 	}
+	s.update(func(status *Status) { status.VersionsUnknown = own[0].VersionsUnknown })
 	// Once Retain has passed, another node may remove the copy on which this pruning relies, so
 	// stop well before.
 	deadline := time.Now().Add(min(maxPruning, s.cfg.Retain/2))

@@ -73,6 +73,8 @@ type Status struct {
 	AppliedIndex          uint64
 	Problem               string
 	SentBytes, SentCopies uint64
+	// VersionsUnknown says why the last pruning saw no old versions of objects, if it did not.
+	VersionsUnknown string
 }
 
 // Sender sends the copies of one node.

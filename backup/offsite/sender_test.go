@@ -223,3 +223,30 @@ func TestOnlyACurrentNodeRemovesOnlyExpiredChains(t *testing.T) {
 	}
 	w.requireRestores(Choice{Copy: kept.CopyName()}, kept)
 }
+
+// withoutVersions is a storage whose listing of versions is of no use.
+type withoutVersions struct{ storage.Storage }
+
+func (s withoutVersions) List(ctx context.Context, dir string, scope storage.Scope) ([]storage.Object, error) {
+	objects, err := s.Storage.List(ctx, dir, scope)
+	for i := range objects {
+		objects[i].VersionsUnknown = "the reason"
+	}
+	return objects, err
+}
+
+func TestPruningWithoutVersionsGoesOnAndSaysSo(t *testing.T) {
+	w := newWorld(t)
+	old := w.send(w.start("n1"))
+	w.age(15 * day)
+	s := w.start("n1")
+	s.cfg.Open = func(ctx context.Context) (storage.Storage, error) {
+		opened, err := w.file.Storage.Open(ctx)
+		return withoutVersions{opened}, err
+	}
+	w.send(s)
+	w.send(s) // this round does not prune
+	if w.has(old.Name) || s.Status().VersionsUnknown != "the reason" {
+		t.Errorf("the old copy is there: %t; status: %+v", w.has(old.Name), s.Status())
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"strings"
@@ -23,8 +24,28 @@ const s3Attempts = 3
 type bucket struct {
 	client    *minio.Client
 	transport *http.Transport
+	filter    *listingFilter
 	name      string
 	prefix    string // empty, or with a slash at its end
+}
+
+// checkS3Options checks what follows the question mark in a destination.
+func checkS3Options(address *url.URL) error {
+	wrong := errors.New(`only region=NAME and bucket_in=host may follow the "?", with "&" between them`)
+	options, err := url.ParseQuery(address.RawQuery)
+	if err != nil {
+		return wrong
+	}
+	for name, values := range options {
+		isKnown := name == "region" || (name == "bucket_in" && values[0] == "host")
+		if !isKnown || len(values) > 1 {
+			return wrong
+		}
+	}
+	if net.ParseIP(address.Hostname()) != nil && options.Has("bucket_in") {
+		return errors.New("bucket_in=host needs the storage's host name, and not its IP address")
+	}
+	return nil
 }
 
 // openBucket returns the storage for an S3 bucket, without making a request. It gives the library
@@ -47,17 +68,23 @@ func openBucket(address *url.URL, login string) (Storage, error) {
 	if err != nil {
 		return nil, err
 	}
+	lookup := minio.BucketLookupAuto // in the path, except at Amazon, Google and Alibaba
+	if address.Query().Has("bucket_in") {
+		lookup = minio.BucketLookupDNS
+	}
+	filter := &listingFilter{next: transport}
 	client, err := minio.New(address.Host, &minio.Options{
-		Creds:      credentials.NewStaticV4(keys[0], keys[1], ""),
-		Secure:     isSecure,
-		Transport:  listingFilter{transport},
-		Region:     address.Query().Get("region"),
-		MaxRetries: s3Attempts,
+		Creds:        credentials.NewStaticV4(keys[0], keys[1], ""),
+		Secure:       isSecure,
+		Transport:    filter,
+		BucketLookup: lookup,
+		Region:       address.Query().Get("region"),
+		MaxRetries:   s3Attempts,
 	})
 	if err != nil {
 		return nil, err
 	}
-	return &bucket{client: client, transport: transport, name: name, prefix: prefix}, nil
+	return &bucket{client: client, transport: transport, filter: filter, name: name, prefix: prefix}, nil
 }
 
 func (b *bucket) Close() { b.transport.CloseIdleConnections() }
@@ -83,38 +110,14 @@ func (b *bucket) Get(ctx context.Context, object Object) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(body, MaxObjectBytes))
 }
 
-func (b *bucket) List(ctx context.Context, dir string, scope Scope) ([]Object, error) {
-	objects, err := b.list(ctx, dir, scope == AllVersions)
-	if minio.ToErrorResponse(err).StatusCode == http.StatusNotImplemented { // some providers have no versions
-		return b.list(ctx, dir, false)
-	}
-	return objects, err
-}
-
-func (b *bucket) list(ctx context.Context, dir string, withVersions bool) (objects []Object, _ error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	options := minio.ListObjectsOptions{Prefix: b.prefix + dir + "/", Recursive: true, WithVersions: withVersions}
-	for found := range b.client.ListObjectsIter(ctx, b.name, options) {
-		if found.Err != nil {
-			return nil, found.Err
-		}
-		if len(objects) == maxListed {
-			return nil, tooManyObjects(dir)
-		}
-		objects = append(objects, Object{
-			Name: strings.TrimPrefix(found.Key, b.prefix), Bytes: found.Size, StoredAt: found.LastModified,
-			Version: found.VersionID, IsDeletion: found.IsDeleteMarker,
-		})
-	}
-	return objects, ctx.Err() // the library ends a cancelled listing without an error
-}
-
 func (b *bucket) Remove(ctx context.Context, object Object) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	err := b.client.RemoveObject(ctx, b.name, b.prefix+object.Name, minio.RemoveObjectOptions{VersionID: object.Version})
-	if minio.ToErrorResponse(err).StatusCode == http.StatusNotFound {
+	answer := minio.ToErrorResponse(err)
+	// The library takes only 204 for success. If an answer names no error, its status is the code.
+	isDone := answer.StatusCode == http.StatusOK && strings.HasPrefix(answer.Code, "200")
+	if isDone || answer.StatusCode == http.StatusNotFound {
 		return nil
 	}
 	return err

@@ -1,9 +1,12 @@
 package storage
 
 import (
+	"context"
 	"fmt"
+	"net"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -22,9 +25,31 @@ func openServed(t *testing.T, handler http.HandlerFunc) Storage {
 	return opened
 }
 
+// openServedAs opens a destination whose every host name leads to the handler.
+func openServedAs(t *testing.T, destination string, handler http.HandlerFunc) Storage {
+	t.Helper()
+	server := httptest.NewServer(handler)
+	t.Cleanup(server.Close)
+	opened, err := Config{Destination: destination, Login: "me:secret"}.Open(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(opened.Close)
+	transport := opened.(*bucket).transport
+	transport.Proxy = nil
+	transport.DialContext = func(ctx context.Context, network, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, network, server.Listener.Addr().String())
+	}
+	return opened
+}
+
 // Ceph's gateway names the tenant on each page of a listing.
 func TestAListingWithATenantHasAllVersions(t *testing.T) {
 	from := openServed(t, func(w http.ResponseWriter, r *http.Request) {
+		if !r.URL.Query().Has("versions") {
+			_, _ = fmt.Fprint(w, "<ListBucketResult/>")
+			return
+		}
 		rows := `<IsTruncated>true</IsTruncated><NextKeyMarker>c/a&amp;b</NextKeyMarker><NextVersionIdMarker>2</NextVersionIdMarker>
 			<DeleteMarker><Key>c/a&amp;b</Key><VersionId>2</VersionId></DeleteMarker>`
 		if r.URL.Query().Get("key-marker") == "c/a&b" && r.URL.Query().Get("version-id-marker") == "2" {
@@ -48,6 +73,30 @@ func TestNeitherAnErrorNorHalfAPageIsAListing(t *testing.T) {
 		if kept, err := withKnownElements([]byte(page)); err == nil {
 			t.Errorf("%q became %q", page, kept)
 		}
+	}
+}
+
+func TestAnErrorWithTheStatus200IsNoDeletion(t *testing.T) {
+	from := openServed(t, func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = fmt.Fprint(w, "<Error><Code>AccessDenied</Code></Error>")
+	})
+	if err := from.Remove(t.Context(), Object{Name: "piece"}); err == nil {
+		t.Error("the object counts as removed")
+	}
+}
+
+func TestOnlyKnownOptionsFollowADestination(t *testing.T) {
+	for options, isGood := range map[string]bool{
+		"region=here": true, "bucket_in=host": true, "bucket_in=host&region=here": true,
+		"bucket_in=path": false, "region=here&region=there": false, "region=here;hunter2": false, "secret=hunter2": false,
+	} {
+		_, err := KindOf("https://storage.test/backups?" + options)
+		if (err == nil) != isGood || (err != nil && strings.Contains(err.Error(), "hunter2")) {
+			t.Errorf("%s: %v", options, err)
+		}
+	}
+	if _, err := KindOf("https://192.0.2.1/backups?bucket_in=host"); err == nil {
+		t.Error("a bucket is put before an IP address")
 	}
 }
 

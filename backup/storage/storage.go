@@ -43,6 +43,9 @@ type Object struct {
 	// Version is "" in a storage without versions. A deletion is a version that only hides earlier ones.
 	Version    string
 	IsDeletion bool
+	// VersionsUnknown says why a listing of all versions has only the present one, although the
+	// storage may keep others. It is "" if the listing has them all.
+	VersionsUnknown string
 }
 
 // Scope says which versions a listing has.
@@ -108,8 +111,10 @@ func parse(destination string) (Kind, *url.URL, error) {
 		return SFTP, u, nil
 	}
 	isHTTP := u.Scheme == "https" || u.Scheme == "http"
-	hasOnlyRegion := u.RawQuery == "" || u.RawQuery == "region="+u.Query().Get("region")
-	if isHTTP && u.User == nil && strings.Trim(u.Path, "/") != "" && hasOnlyRegion {
+	if isHTTP && u.User == nil && strings.Trim(u.Path, "/") != "" {
+		if err := checkS3Options(u); err != nil {
+			return 0, nil, err
+		}
 		return S3, u, nil
 	}
 	return 0, nil, wrong

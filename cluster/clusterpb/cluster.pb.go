@@ -4071,10 +4071,12 @@ type OffsiteState struct {
 	// The last drill with a recovery file that fits the node's present settings and CA; 0 if it knows of none.
 	DrilledAtMs int64 `protobuf:"varint,7,opt,name=drilled_at_ms,json=drilledAtMs,proto3" json:"drilled_at_ms,omitempty"`
 	// What the node has sent since its start.
-	SentBytes     uint64 `protobuf:"varint,8,opt,name=sent_bytes,json=sentBytes,proto3" json:"sent_bytes,omitempty"`
-	SentCopies    uint64 `protobuf:"varint,9,opt,name=sent_copies,json=sentCopies,proto3" json:"sent_copies,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	SentBytes  uint64 `protobuf:"varint,8,opt,name=sent_bytes,json=sentBytes,proto3" json:"sent_bytes,omitempty"`
+	SentCopies uint64 `protobuf:"varint,9,opt,name=sent_copies,json=sentCopies,proto3" json:"sent_copies,omitempty"`
+	// Why the node cannot remove old versions of objects; "" if it can, or if the storage keeps none.
+	VersionsUnknown string `protobuf:"bytes,10,opt,name=versions_unknown,json=versionsUnknown,proto3" json:"versions_unknown,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *OffsiteState) Reset() {
@@ -4168,6 +4170,13 @@ func (x *OffsiteState) GetSentCopies() uint64 {
 		return x.SentCopies
 	}
 	return 0
+}
+
+func (x *OffsiteState) GetVersionsUnknown() string {
+	if x != nil {
+		return x.VersionsUnknown
+	}
+	return ""
 }
 
 type RecordDrillRequest struct {
@@ -24348,7 +24357,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\n" +
 	"next_at_ms\x18\xea\x02 \x01(\x03R\bnextAtMs\x12\x1f\n" +
 	"\vstate_at_ms\x18\xa0\x06 \x01(\x03R\tstateAtMs\x12A\n" +
-	"\bunusable\x18\xa1\x06 \x03(\v2$.cadastre.cluster.v1.UnusableBackupsR\bunusable\"\xa7\x02\n" +
+	"\bunusable\x18\xa1\x06 \x03(\v2$.cadastre.cluster.v1.UnusableBackupsR\bunusable\"\xd2\x02\n" +
 	"\fOffsiteState\x12 \n" +
 	"\vdestination\x18\x01 \x01(\tR\vdestination\x12\x1e\n" +
 	"\vstate_at_ms\x18\x02 \x01(\x03R\tstateAtMs\x12#\n" +
@@ -24360,7 +24369,9 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\n" +
 	"sent_bytes\x18\b \x01(\x04R\tsentBytes\x12\x1f\n" +
 	"\vsent_copies\x18\t \x01(\x04R\n" +
-	"sentCopies\"N\n" +
+	"sentCopies\x12)\n" +
+	"\x10versions_unknown\x18\n" +
+	" \x01(\tR\x0fversionsUnknown\"N\n" +
 	"\x12RecordDrillRequest\x12 \n" +
 	"\vfingerprint\x18\x01 \x01(\tR\vfingerprint\x12\x16\n" +
 	"\x06failed\x18\x02 \x01(\bR\x06failed\"\x15\n" +

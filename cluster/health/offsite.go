@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -23,6 +24,8 @@ type Offsite struct {
 	DrilledAtMs int64
 	// sinceMs is when the first of the voters began to send.
 	sinceMs int64
+	// versionsUnknown is why any voter cannot remove old versions of objects.
+	versionsUnknown string
 }
 
 // Offsite sums up the voters' off-site backups. It returns nil if no voter that answers has a destination.
@@ -41,6 +44,7 @@ func (r *Reading) Offsite() (sum *Offsite) {
 		}
 		sum.DrilledAtMs = max(sum.DrilledAtMs, state.GetDrilledAtMs())
 		sum.sinceMs = min(sum.sinceMs, state.GetSinceMs())
+		sum.versionsUnknown = cmp.Or(sum.versionsUnknown, state.GetVersionsUnknown())
 	}
 	return sum
 }
@@ -70,6 +74,14 @@ func (r *Reading) offsiteFindings(now time.Time, list *findingList) {
 				command: "check that the storage answers, takes the login and has room; meanwhile erased data does not leave it",
 			})
 		}
+	}
+	if sum.versionsUnknown != "" {
+		list.add(draft{
+			topic: TopicBackup, kind: "OffsiteVersionsUnknown",
+			urgency: Note, about: "backups",
+			text:    "old versions of objects cannot be pruned in " + sum.Newest.GetDestination() + ": " + sum.versionsUnknown,
+			command: "if the bucket keeps versions, give it a lifecycle rule that deletes old ones, or erased data stays there",
+		})
 	}
 
 	stale := draft{

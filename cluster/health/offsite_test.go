@@ -24,6 +24,9 @@ func TestOffsiteFindings(t *testing.T) {
 		"a year has passed": {
 			voters: []*clusterpb.OffsiteState{{StateAtMs: ago(0), DrilledAtMs: ago(year + time.Hour)}}, want: "DrillDue",
 		},
+		"no versions are listed": {
+			voters: []*clusterpb.OffsiteState{{StateAtMs: ago(0), DrilledAtMs: ago(0)}, {VersionsUnknown: "why"}}, want: "OffsiteVersionsUnknown",
+		},
 		"after a restore": {voters: []*clusterpb.OffsiteState{{SinceMs: ago(time.Hour), IsHeld: true}}, want: "OffsiteHeld"},
 	} {
 		r := wellReading()

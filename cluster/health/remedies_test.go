@@ -19,7 +19,7 @@ var untriedRemedies = map[string][]string{
 	printsNoCommand: {
 		"NoLeader", "CutOff", "NodeProblem", "NodeLags", "DiskLow", "ClocksDiffer", "TwoLeaders", "Unread", "BackupMissing",
 		"EscrowNoSender", "SecondaryAhead", "HeartbeatFails", "NoAlarms", "PinnedCertificate", "APIToken", "EscrowKey",
-		"OffsiteFails", "OffsiteStale", "OffsiteStopped", "ParentUnwatched", "ReleaseTooOld",
+		"OffsiteFails", "OffsiteStale", "OffsiteStopped", "OffsiteVersionsUnknown", "ParentUnwatched", "ReleaseTooOld",
 	},
 	"the command only shows the cause, which a person has to remove": {
 		"LeaderSilent", "CommitSlow", "MailBroken", "MailFailed", "AlarmUndelivered", "TrademarkListStale",

@@ -155,6 +155,9 @@ func foundWarnings(found *offsite.Found) (warnings []string) {
 		warnings = append(warnings, "the newest copy is of "+ageText(found.Newest.Info.StateAt)+
 			". If the registry ran after that, later copies are missing from the storage")
 	}
+	if found.VersionsUnknown != "" {
+		warnings = append(warnings, "old versions of objects were not searched, so deleted or overwritten copies stay hidden: "+found.VersionsUnknown)
+	}
 	if found.Skipped != nil {
 		warnings = append(warnings, fmt.Sprintf("erasures and keys from after %s are not known, because of %v",
 			found.Newest.Info.StateAt.UTC().Format(time.RFC3339), found.Skipped))
