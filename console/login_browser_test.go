@@ -42,15 +42,30 @@ func (b *browser) returnsToSharedLink(button string) {
 	}
 }
 
-// addPasskey gives the browser an authenticator, and its person a passkey on it.
-func (b *browser) addPasskey() {
+// addPasskey gives the browser an authenticator, and its person a passkey on it. It returns the
+// authenticator's id.
+func (b *browser) addPasskey() any {
 	b.call("WebAuthn.enable", params{})
-	b.call("WebAuthn.addVirtualAuthenticator", params{"options": params{
+	added := b.call("WebAuthn.addVirtualAuthenticator", params{"options": params{
 		"protocol": "ctap2", "transport": "internal", "hasResidentKey": true, "hasUserVerification": true, "isUserVerified": true,
 	}})
 	b.open("/me")
 	b.enter("Name of the device", "Laptop")
 	b.has("The passkey is added", "Laptop")
+	return added["authenticatorId"]
+}
+
+// synchronisePasskey sets the flag "backup eligible" of the authenticator's passkey, as password
+// managers do when they begin to synchronise it.
+func (b *browser) synchronisePasskey(authenticator any) {
+	listed := b.call("WebAuthn.getCredentials", params{"authenticatorId": authenticator})
+	passkey := listed["credentials"].([]any)[0].(map[string]any)
+	if passkey["backupEligibility"] != false {
+		b.t.Fatalf("the passkey begins with the flag %v", passkey["backupEligibility"])
+	}
+	b.call("WebAuthn.setCredentialProperties", params{
+		"authenticatorId": authenticator, "credentialId": passkey["credentialId"], "backupEligibility": true, "backupState": true,
+	})
 }
 
 func TestStoryPasskey(t *testing.T) {
@@ -96,7 +111,7 @@ func TestStoryPasskey(t *testing.T) {
 func TestStoryPasskeyWithAnOutputThatWasNotAskedFor(t *testing.T) {
 	t.Parallel()
 	b := newSite(t, 1).browser(t, "support")
-	b.addPasskey()
+	authenticator := b.addPasskey()
 	b.click("Log out")
 	answer := b.passkeyAnswer()
 	withOutput := strings.Replace(answer, `"clientExtensionResults":{}`, `"clientExtensionResults":{"appid":false}`, 1)
@@ -107,6 +122,7 @@ func TestStoryPasskeyWithAnOutputThatWasNotAskedFor(t *testing.T) {
 	b.open("/me")
 	b.has("Works for the registry as support")
 	b.click("Log out")
+	b.synchronisePasskey(authenticator) // nor does a changed flag keep anybody out
 	b.returnsToSharedLink("Log in with a passkey")
 }
 

@@ -62,14 +62,29 @@ func (o passkeyOwner) WebAuthnName() string {
 
 func (o passkeyOwner) WebAuthnCredentials() (credentials []webauthn.Credential) {
 	for _, key := range o.Passkeys {
-		credentials = append(credentials,
-			webauthn.Credential{ID: key.ID, PublicKey: key.PublicKey, Flags: webauthn.CredentialFlags{BackupEligible: key.IsBackupEligible}})
+		credentials = append(credentials, webauthn.Credential{ID: key.ID, PublicKey: key.PublicKey})
 	}
 	return credentials
 }
 
 func (o passkeyOwner) descriptors() []protocol.CredentialDescriptor {
 	return webauthn.Credentials(o.WebAuthnCredentials()).CredentialDescriptors()
+}
+
+// answeringOwner gives each passkey the flag "backup eligible" of the answer that is being checked.
+// The library refuses an answer with another flag than the passkey's. But password managers change
+// the flag when they begin to synchronise a passkey, and the console decides nothing by it.
+type answeringOwner struct {
+	passkeyOwner
+	isBackupEligible bool
+}
+
+func (o answeringOwner) WebAuthnCredentials() []webauthn.Credential {
+	credentials := o.passkeyOwner.WebAuthnCredentials()
+	for i := range credentials {
+		credentials[i].Flags.BackupEligible = o.isBackupEligible
+	}
+	return credentials
 }
 
 // challenge returns a WebAuthn challenge that consists of the time at and a MAC over that time and
@@ -152,7 +167,8 @@ func (req *request) checkPasskey(purpose string, owner *registry.Logins) (*fsmpb
 	if err != nil {
 		return open, err
 	}
-	if _, err := party.ValidateLogin(passkeyOwner{owner}, ceremony, answer); err != nil {
+	answering := answeringOwner{passkeyOwner{owner}, answer.Response.AuthenticatorData.Flags.HasBackupEligible()}
+	if _, err := party.ValidateLogin(answering, ceremony, answer); err != nil {
 		return open, errPasskey()
 	}
 	return open, nil
