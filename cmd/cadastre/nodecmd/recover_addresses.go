@@ -11,15 +11,16 @@ import (
 	"cadastre/internal/tomlfile"
 )
 
-// adoptMembers makes the voters among the members the nodes of the file.
+// adoptMembers makes the members the nodes of the file. A restore brings back only the voters. If
+// just the workstation is lost, the others still run, and so belong in the file too.
 func (r *recoveredFile) adoptMembers(members []offsite.Member) {
 	var nodes []registryfile.Node
 	for _, m := range members {
-		if !m.IsVoter {
-			continue
-		}
 		listed, _ := registryfile.NodeIn(r.settings, m.ID)
-		nodes = append(nodes, registryfile.Node{ID: m.ID, Addresses: addressesOf(m, listed.Addresses, r.dnsAddresses(m.ID))})
+		addresses := addressesOf(m, listed.Addresses, r.dnsAddresses(m.ID))
+		if m.IsVoter || (r.target.workstationOnly && len(addresses) > 0) {
+			nodes = append(nodes, registryfile.Node{ID: m.ID, Addresses: addresses})
+		}
 	}
 	registryfile.SetNodes(r.settings, nodes)
 	r.members = members

@@ -210,6 +210,21 @@ mail.template_dir = 'templates'
 	}
 }
 
+func TestMembersWithoutAVoteStayInTheFileOfALostWorkstation(t *testing.T) {
+	file, found := copiesOf(sentBy(t, "n1", firstDay, 1, ""))
+	found.Newest.Members[1].IsVoter = false
+	found.Newest.Members = append(found.Newest.Members, offsite.Member{ID: "n3", Address: "192.0.2.3:7947"})
+	for target, want := range map[recoveryTarget][]string{{workstationOnly: true}: {"n1", "n2", "n3"}, {}: {"n1"}} {
+		r, err := recoverRegistryFile(t.TempDir(), file, found, target)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff(want, r.settings.Table("nodes").Keys()); diff != "" {
+			t.Errorf("%+v: %s", target, diff)
+		}
+	}
+}
+
 func TestANewFileKeepsTheEditsOfANodeThatHasNotJoined(t *testing.T) {
 	t.Chdir(t.TempDir())
 	earlier := &nodeFile{
