@@ -42,6 +42,9 @@ const (
 	// deletedBytesPerSecond is how fast files that merges have replaced are deleted. A disk that is told what is
 	// free is busy with it, and what is deleted at once would be in the way of the Raft log.
 	deletedBytesPerSecond = 64 << 20
+	// hurryBelowFreeBytes is the free space below which they are deleted faster. Pebble's own 16 GiB
+	// would lift the pace for good on a small disk. This is twice the usual disk.low_water_mb.
+	hurryBelowFreeBytes = 1 << 30
 	// l0CompactionThreshold is twice the number of new files that may lie over one another
 	// before they are merged with what is below. Names come in no order, so that each merge writes
 	// most of the level below anew, however much is added: the more at once, the fewer merges. Bloom
@@ -180,6 +183,7 @@ func (s *Store) openDBIn(dir string, isReadOnly bool) error {
 		L0StopWritesThreshold:       l0StopWrites,
 		LBaseMaxBytes:               lBaseMaxBytes,
 		TargetByteDeletionRate:      deletedBytesPerSecond,
+		FreeSpaceThresholdBytes:     hurryBelowFreeBytes,
 		MaxManifestFileSize:         1, // a new one whenever it lists more former files than present ones; see replaceLogs
 		FormatMajorVersion:          diskFormat,
 		Logger:                      quietLogger{faults: &s.faults},
