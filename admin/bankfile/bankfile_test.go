@@ -89,6 +89,8 @@ func TestWrongCamt(t *testing.T) {
 		{"camt.053", "camt.052", "ask the bank for the statement camt.053"},
 		{"001.02", "001.14", "in a version from 02 to 13"},
 		{"</Document>", "</Document><Document/>", "import each file by itself"},
+		{"</Document>", strings.Repeat("<a>", 64), "nested more than 64 deep"},
+		{"</Document>", "<a" + strings.Repeat(` b=""`, 20_000) + "/>", "a tag has more than 65536 bytes"},
 		{"<BookgDt><Dt>2027-03-01", "<BookgDt><Dt>2027-02-30", "is no date"},
 	} {
 		if _, err := bankfile.Read([]byte(strings.Replace(statement("02"), test[0], test[1], 1)), bankfile.Options{}); err == nil || !strings.Contains(err.Error(), test[2]) {

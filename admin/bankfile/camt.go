@@ -14,6 +14,7 @@ import (
 
 	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/xmlbound"
 )
 
 // camtNamespace is followed by two digits for the version.
@@ -99,10 +100,11 @@ func (f *File) readCamt(text string) error {
 	if len(regexp.MustCompile(`<([^\s<>:]+:)?(Document|Stmt|Bal|Ntry|TxDtls)[\s/>]`).FindAllStringIndex(text, maxCamtRecords+1)) > maxCamtRecords {
 		return fmt.Errorf("the file has more than %d statements, balances, entries and details: export a shorter period", maxCamtRecords)
 	}
-	decoder := xml.NewDecoder(strings.NewReader(text))
-	decoder.CharsetReader = func(_ string, decoded io.Reader) (io.Reader, error) { return decoded, nil }
+	decoder := xmlbound.NewDecoder(text)
 	var document camtDocument
-	if err := decoder.Decode(&document); err != nil {
+	if err := decoder.Decode(&document); errors.Is(err, xmlbound.ErrLimit) {
+		return err
+	} else if err != nil {
 		return fmt.Errorf("the XML is malformed or cut off (%w): fetch the file again", err)
 	}
 	for {

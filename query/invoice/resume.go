@@ -15,6 +15,7 @@ import (
 	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
+	"cadastre/internal/xmlbound"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/registry/money"
@@ -88,7 +89,7 @@ func (u *ublTotals) sums() (sums []*fsmpb.RecoveredSum, err error) {
 // ParseUBL reads the totals of a document from a file that InvoiceDocument.UBL wrote.
 func ParseUBL(file []byte) (*fsmpb.RecoveredInvoice, error) {
 	var u ublTotals
-	notXML := xml.Unmarshal(file, &u)
+	notXML := xmlbound.NewDecoder(string(file)).Decode(&u)
 	notExact := u.restoreExact()
 	issued, noDate := time.Parse(time.DateOnly, u.IssueDate)
 	due, noDueDate := time.Parse(time.DateOnly, cmp.Or(u.DueDate, u.IssueDate))
