@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"cadastre/internal/durable"
+	"cadastre/internal/smallfile"
 	"cadastre/internal/tempdir"
 	"cadastre/store"
 )
@@ -251,7 +252,7 @@ func compareRows(tx *store.ReadTx, old *layer, isWanted func(key []byte) bool, p
 
 // readIncrementInfo reads the manifest of an incremental backup.
 func readIncrementInfo(dir string) (*Info, error) {
-	content, err := os.ReadFile(filepath.Join(dir, manifestName))
+	content, err := smallfile.ReadUpTo(filepath.Join(dir, manifestName), maxBackupManifestBytes)
 	if err != nil {
 		return nil, fmt.Errorf("%w: it is a directory, but not that of an incremental backup: %w", ErrBad, err)
 	}

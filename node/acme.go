@@ -7,13 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"cadastre/cluster/acme"
 	"cadastre/cluster/clusterpb"
+	"cadastre/internal/smallfile"
 	"cadastre/internal/textfile"
 	"cadastre/registry"
 )
@@ -54,7 +54,7 @@ func (c *ACMEConfig) validate() error {
 func (c *ACMEConfig) read() (acme.Config, error) {
 	cfg := acme.Config{Directory: c.Directory, Email: c.Email, BindingID: c.EABKeyID}
 	if c.CAFile != "" {
-		content, err := os.ReadFile(c.CAFile)
+		content, err := smallfile.Read(c.CAFile)
 		if err != nil {
 			return cfg, fmt.Errorf(`key "acme.ca_file": %w`, err)
 		}

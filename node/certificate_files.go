@@ -7,6 +7,8 @@ import (
 	"os"
 	"sync"
 	"time"
+
+	"cadastre/internal/smallfile"
 )
 
 // certificateFiles is the certificate of a service that has one beside the node's. Renewed files are used by the next
@@ -47,7 +49,7 @@ func (f *certificateFiles) get(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	if f.loaded != nil && stamps == f.stamps {
 		return f.loaded, nil
 	}
-	pair, err := tls.LoadX509KeyPair(f.cert, f.key)
+	pair, err := smallfile.ReadKeyPair(f.cert, f.key)
 	if err != nil && f.loaded == nil {
 		return nil, fmt.Errorf("load the certificate: %w", err)
 	}

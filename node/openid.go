@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"crypto/x509"
 	"fmt"
-	"os"
 	"strings"
 	"time"
 
 	"cadastre/internal/openid"
+	"cadastre/internal/smallfile"
 	"cadastre/internal/textfile"
 )
 
@@ -54,7 +54,7 @@ func openIDProviders(service string, providers []OpenIDConfig, baseURL string) (
 	for _, p := range providers {
 		provider := openid.Provider{Issuer: p.Issuer, Name: cmp.Or(p.Name, p.Issuer), Audience: cmp.Or(p.Audience, baseURL), ClientID: p.ClientID}
 		if p.ClientSecretFile != "" {
-			secret, err := os.ReadFile(p.ClientSecretFile)
+			secret, err := smallfile.Read(p.ClientSecretFile)
 			if err != nil {
 				return nil, fmt.Errorf(`key "%s.openid.client_secret_file": %w`, service, err)
 			}
@@ -65,7 +65,7 @@ func openIDProviders(service string, providers []OpenIDConfig, baseURL string) (
 			provider.ClientSecret = strings.TrimSpace(text)
 		}
 		if p.CA != "" {
-			pem, err := os.ReadFile(p.CA)
+			pem, err := smallfile.Read(p.CA)
 			if err != nil {
 				return nil, fmt.Errorf(`key "%s.openid.ca": %w`, service, err)
 			}

@@ -4,8 +4,8 @@ import (
 	"crypto/x509"
 	"fmt"
 	"net/netip"
-	"os"
 
+	"cadastre/internal/smallfile"
 	"cadastre/outbox/webhook"
 	"cadastre/registry"
 	"cadastre/store"
@@ -48,7 +48,7 @@ func (c *WebhooksConfig) read() (cfg webhook.Config, err error) {
 	if c.CAFile == "" {
 		return cfg, nil
 	}
-	pem, err := os.ReadFile(c.CAFile)
+	pem, err := smallfile.Read(c.CAFile)
 	if err != nil {
 		return cfg, fmt.Errorf(`key "webhooks.ca_file": %w`, err)
 	}

@@ -18,6 +18,7 @@ import (
 	"cadastre/backup/storage"
 	"cadastre/cluster/identity"
 	"cadastre/internal/durable"
+	"cadastre/internal/smallfile"
 	"cadastre/internal/textfile"
 )
 
@@ -118,7 +119,7 @@ func (f *RecoveryFile) TakeCA(dir string) error {
 	f.ClusterID = ca.ClusterID()
 	f.CA = map[string]string{}
 	for _, name := range caFiles {
-		content, err := os.ReadFile(filepath.Join(dir, name))
+		content, err := smallfile.Read(filepath.Join(dir, name))
 		if err != nil {
 			return err
 		}

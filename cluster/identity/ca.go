@@ -20,6 +20,7 @@ import (
 	"github.com/google/uuid"
 
 	"cadastre/internal/durable"
+	"cadastre/internal/smallfile"
 )
 
 // Names of the files of a CA and of a bundle.
@@ -122,7 +123,7 @@ func selfSign(clusterID string, key *ecdsa.PrivateKey) ([]byte, error) {
 
 // LoadCA opens the authority in dir.
 func LoadCA(dir string) (*CA, error) {
-	gossip, err := os.ReadFile(filepath.Join(dir, GossipKeyFile))
+	gossip, err := smallfile.Read(filepath.Join(dir, GossipKeyFile))
 	if err != nil {
 		return nil, fmt.Errorf("read gossip key: %w", err)
 	}
@@ -130,7 +131,7 @@ func LoadCA(dir string) (*CA, error) {
 }
 
 func loadAuthority(dir string, gossip []byte) (*CA, error) {
-	certPEM, err := os.ReadFile(filepath.Join(dir, CACertFile))
+	certPEM, err := smallfile.Read(filepath.Join(dir, CACertFile))
 	if err != nil {
 		return nil, fmt.Errorf("read CA certificate: %w", err)
 	}
@@ -142,7 +143,7 @@ func loadAuthority(dir string, gossip []byte) (*CA, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", filepath.Join(dir, CACertFile), err)
 	}
-	keyPEM, err := os.ReadFile(filepath.Join(dir, CAKeyFile))
+	keyPEM, err := smallfile.Read(filepath.Join(dir, CAKeyFile))
 	if err != nil {
 		return nil, fmt.Errorf("read CA key: %w", err)
 	}

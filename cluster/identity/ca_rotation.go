@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"cadastre/internal/durable"
+	"cadastre/internal/smallfile"
 )
 
 // caNextDir is the folder in that of an authority in which its successor waits.
@@ -61,7 +62,7 @@ func IsRotating(dir string) bool {
 // and the successor.
 func FolderAuthorities(dir string) (list [][]byte, err error) {
 	for _, path := range []string{filepath.Join(dir, CACertFile), filepath.Join(dir, caNextDir, CACertFile)} {
-		content, err := os.ReadFile(path)
+		content, err := smallfile.Read(path)
 		if errors.Is(err, fs.ErrNotExist) && len(list) > 0 {
 			return list, nil // no rotation is under way
 		}
@@ -105,7 +106,7 @@ func PromoteNext(dir string) error {
 	nextDir := filepath.Join(dir, caNextDir)
 	var files []durable.File
 	for _, f := range []durable.File{{Name: CAKeyFile, Content: nil, Mode: 0o600}, {Name: CACertFile, Content: nil, Mode: 0o644}} {
-		content, err := os.ReadFile(filepath.Join(nextDir, f.Name))
+		content, err := smallfile.Read(filepath.Join(nextDir, f.Name))
 		if err != nil {
 			return fmt.Errorf("read the next authority: %w", err)
 		}
@@ -133,11 +134,11 @@ func FinishPromotion(dir string) error {
 	if !IsRotating(dir) {
 		return nil
 	}
-	key, err := os.ReadFile(filepath.Join(dir, CAKeyFile))
+	key, err := smallfile.Read(filepath.Join(dir, CAKeyFile))
 	if err != nil {
 		return fmt.Errorf("read CA key: %w", err)
 	}
-	next, err := os.ReadFile(filepath.Join(dir, caNextDir, CAKeyFile))
+	next, err := smallfile.Read(filepath.Join(dir, caNextDir, CAKeyFile))
 	if err != nil {
 		return fmt.Errorf("read the next CA key: %w", err)
 	}

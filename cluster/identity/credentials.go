@@ -11,6 +11,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"cadastre/internal/smallfile"
 )
 
 // reloadCheckInterval bounds how often handshakes look at the files: a renewed certificate
@@ -210,7 +212,7 @@ func (c *Credentials) stat() ([3]fileStamp, error) {
 }
 
 func (c *Credentials) read() (*material, Identity, error) {
-	caPEM, err := os.ReadFile(c.paths.CA)
+	caPEM, err := smallfile.Read(c.paths.CA)
 	if err != nil {
 		return nil, Identity{}, err
 	}
@@ -222,7 +224,7 @@ func (c *Credentials) read() (*material, Identity, error) {
 	for _, ca := range authorities {
 		m.roots.AddCert(ca)
 	}
-	m.certificate, err = tls.LoadX509KeyPair(c.paths.Certificate, c.paths.Key)
+	m.certificate, err = smallfile.ReadKeyPair(c.paths.Certificate, c.paths.Key)
 	if err != nil {
 		return nil, Identity{}, fmt.Errorf("read %s and %s: %w", c.paths.Certificate, c.paths.Key, err)
 	}

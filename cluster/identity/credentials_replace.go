@@ -1,7 +1,6 @@
 package identity
 
 import (
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,6 +8,7 @@ import (
 	"path/filepath"
 
 	"cadastre/internal/durable"
+	"cadastre/internal/smallfile"
 )
 
 // nextSuffix is of a certificate that waits to take the place of the one before.
@@ -49,7 +49,7 @@ func finishReplace(paths Paths) error {
 		return nil
 	}
 	fits := func(certificate string) bool {
-		_, err := tls.LoadX509KeyPair(certificate, paths.Key)
+		_, err := smallfile.ReadKeyPair(certificate, paths.Key)
 		return err == nil
 	}
 	switch {

@@ -9,12 +9,12 @@ import (
 	"io/fs"
 	"maps"
 	"net/http"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"cadastre/internal/smallfile"
 	"cadastre/internal/webstyle"
 )
 
@@ -51,7 +51,7 @@ func loadAssets(logoFile string) (*assets, error) {
 	}
 	if logoFile != "" {
 		a.logo = "logo" + strings.ToLower(filepath.Ext(logoFile))
-		content, err := os.ReadFile(logoFile)
+		content, err := smallfile.Read(logoFile)
 		if err != nil {
 			return nil, fmt.Errorf("portal.logo: %w", err)
 		}

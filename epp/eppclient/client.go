@@ -8,10 +8,10 @@ import (
 	"crypto/x509"
 	"fmt"
 	"net"
-	"os"
 	"time"
 
 	"cadastre/epp/eppxml"
+	"cadastre/internal/smallfile"
 )
 
 // Config says where to connect and as whom.
@@ -35,11 +35,11 @@ type Client struct {
 // LoadTLS reads the client's certificate and key and the certificate authority of the
 // server from PEM files.
 func LoadTLS(caFile, certFile, keyFile string) (*tls.Config, error) {
-	cert, err := tls.LoadX509KeyPair(certFile, keyFile)
+	cert, err := smallfile.ReadKeyPair(certFile, keyFile)
 	if err != nil {
 		return nil, fmt.Errorf("load the client certificate: %w", err)
 	}
-	pem, err := os.ReadFile(caFile)
+	pem, err := smallfile.Read(caFile)
 	if err != nil {
 		return nil, fmt.Errorf("load the certificate authority: %w", err)
 	}

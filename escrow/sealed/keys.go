@@ -10,7 +10,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -20,6 +19,7 @@ import (
 	"github.com/ProtonMail/go-crypto/openpgp/armor"
 	"github.com/ProtonMail/go-crypto/openpgp/packet"
 
+	"cadastre/internal/smallfile"
 	"cadastre/internal/textfile"
 )
 
@@ -39,11 +39,7 @@ type Keys = openpgp.EntityList
 
 // ReadKeys reads the keys of a file, armoured or binary.
 func ReadKeys(file string) (Keys, error) {
-	info, err := os.Stat(file)
-	if err == nil && info.Size() > maxKeyFileBytes {
-		return nil, fmt.Errorf("%s has %d octets, which is more than keys take", file, info.Size())
-	}
-	data, err := os.ReadFile(file)
+	data, err := smallfile.ReadUpTo(file, maxKeyFileBytes)
 	if err != nil {
 		return nil, fmt.Errorf("read the key: %w", err)
 	}

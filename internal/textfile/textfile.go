@@ -8,12 +8,13 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"os"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
+
+	"cadastre/internal/smallfile"
 )
 
 // EncodingError reports the position at which a file is not valid text.
@@ -54,9 +55,10 @@ func Text(content []byte) (string, error) {
 	return string(text), err
 }
 
-// ReadFile reads a file and converts it as Reader does. Its errors name the file.
+// ReadFile reads a file of at most smallfile.MaxBytes, and converts it as Reader does. Its errors
+// name the file.
 func ReadFile(path string) (string, error) {
-	content, err := os.ReadFile(path)
+	content, err := smallfile.Read(path)
 	if err != nil {
 		return "", err
 	}

@@ -13,10 +13,13 @@ import (
 	"cadastre/internal/textfile"
 )
 
+// maxBytes bounds a document. The TOML library can take 200 times as much memory.
+const maxBytes = 1 << 20
+
 // Decode decodes a document in which every key must be known. Its errors have the name of the
 // document, the line and the key.
 func Decode(from io.Reader, name string, into any) error {
-	err := decode(textfile.Reader(from), into)
+	err := decode(textfile.Reader(textfile.Limit(from, maxBytes)), into)
 	if err == nil {
 		return nil
 	}

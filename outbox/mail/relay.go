@@ -9,11 +9,11 @@ import (
 	"net"
 	"net/smtp"
 	"net/textproto"
-	"os"
 	"slices"
 	"strings"
 	"time"
 
+	"cadastre/internal/smallfile"
 	"cadastre/registry"
 )
 
@@ -81,7 +81,7 @@ func (r *Relay) tlsConfig() (*tls.Config, error) {
 	if err != nil || r.CAFile == "" {
 		return config, err
 	}
-	content, err := os.ReadFile(r.CAFile)
+	content, err := smallfile.Read(r.CAFile)
 	if config.RootCAs = x509.NewCertPool(); err == nil && !config.RootCAs.AppendCertsFromPEM(content) {
 		err = fmt.Errorf("%s holds no certificate in PEM form", r.CAFile)
 	}
@@ -95,7 +95,7 @@ func (r *Relay) open(ctx context.Context, from Mailbox) (session, error) {
 	}
 	var password []byte
 	if r.User != "" {
-		if password, err = os.ReadFile(r.PasswordFile); err != nil {
+		if password, err = smallfile.Read(r.PasswordFile); err != nil {
 			return nil, fmt.Errorf("mail.password_file: %w", err)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"text/template"
 	"time"
 
+	"cadastre/internal/smallfile"
 	"cadastre/query/namestate"
 	"cadastre/query/texts"
 	"cadastre/registry"
@@ -152,7 +153,7 @@ func (t templates) read(files fs.FS, known map[string]*template.Template) error 
 		if !registry.IsLanguage(language) || (known != nil && known[kind] == nil) {
 			return fmt.Errorf("%s is no template: name it LANGUAGE/KIND.txt like those that cadastre mail templates writes", name)
 		}
-		content, err := fs.ReadFile(files, name)
+		content, err := smallfile.ReadIn(files, name)
 		if err != nil {
 			return err
 		}

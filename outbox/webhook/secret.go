@@ -8,8 +8,8 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"fmt"
-	"os"
 
+	"cadastre/internal/smallfile"
 	"cadastre/registry"
 )
 
@@ -22,7 +22,7 @@ type Key []byte
 
 // ReadKey reads a key file. Line ends after the key do not count, since editors add them.
 func ReadKey(path string) (Key, error) {
-	content, err := os.ReadFile(path)
+	content, err := smallfile.Read(path)
 	if err != nil {
 		return nil, err
 	}

@@ -19,6 +19,7 @@ import (
 
 	"golang.org/x/text/language"
 
+	"cadastre/internal/smallfile"
 	"cadastre/internal/tomlfile"
 	"cadastre/registry"
 )
@@ -80,7 +81,7 @@ func (c Catalogue) read(files fs.FS, originals map[string]string) error {
 }
 
 func (c Catalogue) readFile(files fs.FS, file string, originals map[string]string) error {
-	content, err := fs.ReadFile(files, file)
+	content, err := smallfile.ReadIn(files, file)
 	if err != nil {
 		return err
 	}

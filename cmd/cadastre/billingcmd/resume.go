@@ -11,6 +11,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/internal/smallfile"
 	"cadastre/query/invoice"
 )
 
@@ -70,6 +71,9 @@ if the registry never issued an invoice.`,
 	return cmd
 }
 
+// maxUBLBytes bounds the file of one invoice.
+const maxUBLBytes = 64 << 20
+
 func readUBLFiles(dir string) (map[string][]byte, error) {
 	files := map[string][]byte{}
 	if dir == "" {
@@ -78,7 +82,7 @@ func readUBLFiles(dir string) (map[string][]byte, error) {
 	entries, err := os.ReadDir(dir)
 	for _, entry := range entries {
 		if err == nil && strings.EqualFold(filepath.Ext(entry.Name()), ".xml") {
-			files[entry.Name()], err = os.ReadFile(filepath.Join(dir, entry.Name()))
+			files[entry.Name()], err = smallfile.ReadUpTo(filepath.Join(dir, entry.Name()), maxUBLBytes)
 		}
 	}
 	return files, err

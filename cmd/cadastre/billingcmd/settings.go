@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/smallfile"
 	"cadastre/internal/tomlfile"
 	"cadastre/query/invoice"
 	"cadastre/registry/policy/document"
@@ -44,7 +44,7 @@ func (f *SettingsFile) ReadFiles(dir string) (err error) {
 		return filepath.Join(dir, path)
 	}
 	if f.LogoFile != "" && f.LogoFile != keptLogo {
-		if f.Logo, err = os.ReadFile(resolve(f.LogoFile)); err != nil {
+		if f.Logo, err = smallfile.Read(resolve(f.LogoFile)); err != nil {
 			return fmt.Errorf("key %q: %w", "logo", err)
 		}
 	}

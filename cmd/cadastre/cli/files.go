@@ -11,6 +11,7 @@ import (
 	"cadastre/admin/labellist"
 	"cadastre/cluster/identity"
 	"cadastre/internal/durable"
+	"cadastre/internal/smallfile"
 	"cadastre/internal/textfile"
 )
 
@@ -75,7 +76,7 @@ func (a *App) PrintNotes(notes []string) {
 func ReadFingerprints(files []string, suits func(identity.Identity) error) ([][]byte, error) {
 	var fingerprints [][]byte
 	for _, file := range files {
-		content, err := os.ReadFile(file)
+		content, err := smallfile.Read(file)
 		if err != nil {
 			return nil, fmt.Errorf("read the certificate: %w", err)
 		}

@@ -4,13 +4,13 @@ import (
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
-	"os"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/internal/smallfile"
 	"cadastre/internal/textfile"
 )
 
@@ -137,7 +137,7 @@ func checkLifetimeFlag(cmd *cobra.Command, ca *identity.CA, lifetime time.Durati
 
 // hostsSoFar returns the hosts of the certificate that is renewed. Clients of a node's services compare them with its address.
 func hostsSoFar(a *cli.App, path string) (hosts []string) {
-	content, err := os.ReadFile(path)
+	content, err := smallfile.Read(path)
 	if err == nil {
 		if block, _ := pem.Decode(content); block != nil {
 			if old, err := x509.ParseCertificate(block.Bytes); err == nil {
@@ -156,7 +156,7 @@ func issue(ca *identity.CA, kind identity.Kind, name, request string, hosts []st
 	if request == "" {
 		return ca.Issue(kind, name, hosts, lifetime)
 	}
-	content, err := os.ReadFile(request)
+	content, err := smallfile.Read(request)
 	if err != nil {
 		return nil, fmt.Errorf("read the certificate request: %w", err)
 	}

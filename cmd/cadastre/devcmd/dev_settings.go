@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"cadastre/internal/devcluster"
+	"cadastre/internal/smallfile"
 	"cadastre/registry"
 	"cadastre/registry/policy/document"
 )
@@ -48,7 +48,7 @@ func (s *devSettings) address(m devMember, service int) string {
 // loadDevSettings returns the settings in dir, nil if no cluster was made there.
 func loadDevSettings(dir string) (*devSettings, error) {
 	path := filepath.Join(dir, devSettingsFile)
-	content, err := os.ReadFile(path)
+	content, err := smallfile.Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}

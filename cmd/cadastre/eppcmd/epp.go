@@ -16,6 +16,7 @@ import (
 	"cadastre/epp/eppclient"
 	"cadastre/epp/eppxml"
 	"cadastre/internal/devcluster"
+	"cadastre/internal/textfile"
 )
 
 // eppFlags say where to log in, and as whom.
@@ -251,7 +252,7 @@ func readFrameFile(a *cli.App, name string) ([]byte, error) {
 		return nil, fmt.Errorf("read the frame: %w", err)
 	}
 	defer closeFile()
-	frame, err := io.ReadAll(io.LimitReader(in, maxRawFrameBytes))
+	frame, err := io.ReadAll(textfile.Limit(in, maxRawFrameBytes))
 	if err != nil {
 		return nil, fmt.Errorf("read the frame: %w", err)
 	}

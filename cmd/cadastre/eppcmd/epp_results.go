@@ -13,11 +13,15 @@ import (
 	"time"
 
 	"cadastre/internal/durable"
+	"cadastre/internal/smallfile"
 	"cadastre/query/listing"
 )
 
 // resultColumns is the header line of the results file.
 const resultColumns = "name,code,message\n"
+
+// maxResultsBytes bounds a file of results. It holds two lines for each name of the longest list.
+const maxResultsBytes = 256 << 20
 
 // underWay begins the message of a command that was sent or is about to be sent. Such a line has no
 // code. For a renewal, the message also has the expiry date before the renewal, from which a retry
@@ -48,7 +52,7 @@ func readManyResults(path, done string) (*manyResults, error) {
 	if path == "" {
 		return r, nil
 	}
-	content, err := os.ReadFile(path)
+	content, err := smallfile.ReadUpTo(path, maxResultsBytes)
 	if errors.Is(err, fs.ErrNotExist) || (err == nil && len(content) == 0) {
 		return r, nil
 	}

@@ -15,6 +15,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/escrow"
 	"cadastre/escrow/sealed"
+	"cadastre/internal/smallfile"
 	"cadastre/registry"
 	"cadastre/registry/policy/document"
 )
@@ -113,7 +114,7 @@ func (c *depositCheck) readPolicy(file string) error {
 	if file == "" {
 		return nil
 	}
-	text, err := os.ReadFile(file)
+	text, err := smallfile.Read(file)
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/durable"
+	"cadastre/internal/smallfile"
 	"cadastre/node"
 )
 
@@ -32,7 +33,7 @@ func (s *setup) refuseOldNodes(ctx context.Context) error {
 		return nil
 	}
 	// if the key is missing, this file did not set up the node
-	key, _ := os.ReadFile(filepath.Join(s.tlsDir(), s.node+".key"))
+	key, _ := smallfile.Read(filepath.Join(s.tlsDir(), s.node+".key"))
 	if slices.ContainsFunc(s.file.Credentials, func(f durable.File) bool { return bytes.Equal(f.Content, key) }) {
 		return nil
 	}

@@ -17,6 +17,7 @@ import (
 	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/internal/durable"
+	"cadastre/internal/smallfile"
 	"cadastre/internal/textfile"
 	"cadastre/node"
 )
@@ -99,7 +100,7 @@ func (j *setupJoin) readFiles(nodeID string) error {
 		{Name: nodeID + ".crt", Mode: 0o644}, {Name: identity.GossipKeyFile, Mode: 0o600},
 	}
 	for i := range j.files {
-		if j.files[i].Content, err = os.ReadFile(filepath.Join(j.from, j.files[i].Name)); err != nil {
+		if j.files[i].Content, err = smallfile.Read(filepath.Join(j.from, j.files[i].Name)); err != nil {
 			return fmt.Errorf("--from: %w", err)
 		}
 	}

@@ -3,12 +3,12 @@ package registrarcmd
 import (
 	"context"
 	"fmt"
-	"os"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/smallfile"
 	"cadastre/registry"
 )
 
@@ -16,7 +16,7 @@ import (
 // registrar. sums are their fingerprints, and ends pairs each fingerprint with its expiry time.
 func readIssuedCertificates(files []string, id string) (sums [][]byte, ends []*fsmpb.PinnedCertificate, _ error) {
 	for _, file := range files {
-		content, err := os.ReadFile(file)
+		content, err := smallfile.Read(file)
 		if err != nil {
 			return nil, nil, fmt.Errorf("read the certificate: %w", err)
 		}

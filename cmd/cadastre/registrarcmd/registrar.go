@@ -2,7 +2,6 @@ package registrarcmd
 
 import (
 	"fmt"
-	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,6 +12,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/smallfile"
 )
 
 // NewRegistrarCommand returns the command "registrar".
@@ -64,7 +64,7 @@ func newRegistrarListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 // readOwnCertificates reads files with certificates that the registry did not issue.
 func readOwnCertificates(files []string) (list []*fsmpb.PinnedCertificate, err error) {
 	for _, file := range files {
-		content, err := os.ReadFile(file)
+		content, err := smallfile.Read(file)
 		if err != nil {
 			return nil, fmt.Errorf("read the certificate: %w", err)
 		}
