@@ -26,6 +26,7 @@ func Type() reflect.Type {
 func settings(stored reflect.Type) []reflect.StructField {
 	forms := formsUnder("", "")
 	var fields []reflect.StructField
+	inTable := map[int][]reflect.StructField{} // by the table's place in fields
 	for i := range stored.NumField() {
 		f := stored.Field(i)
 		key := f.Tag.Get("toml")
@@ -47,11 +48,15 @@ func settings(stored reflect.Type) []reflect.StructField {
 		if len(fields) == 0 || fields[len(fields)-1].Name != tableField(table) {
 			fields = append(fields,
 				reflect.StructField{
-					Name: tableField(table), Type: reflect.TypeFor[struct{}](), Tag: tag(table, reflect.StructTag(fmt.Sprintf("doc:%q", f.Tag.Get("table")))),
+					Name: tableField(table), Tag: tag(table, reflect.StructTag(fmt.Sprintf("doc:%q", f.Tag.Get("table")))),
 				})
 		}
-		last := &fields[len(fields)-1]
-		last.Type = reflect.StructOf(append(reflect.VisibleFields(last.Type), display))
+		inTable[len(fields)-1] = append(inTable[len(fields)-1], display)
+	}
+	for i := range fields {
+		if len(inTable[i]) > 0 {
+			fields[i].Type = reflect.StructOf(inTable[i])
+		}
 	}
 	return fields
 }
