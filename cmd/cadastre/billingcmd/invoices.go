@@ -70,6 +70,16 @@ func invoiceRows(list []invoice.Invoice) [][]string {
 }
 
 func writeFiles(ctx context.Context, a *cli.App, client *cli.Client, request *clusterpb.BillingRequest, dir string) ([]invoice.Invoice, error) {
+	bar := a.NewProgressBar()
+	defer bar.End()
+	total := 0
+	if bar.Enabled {
+		all, err := read[[]invoice.Invoice](ctx, client, request)
+		if err != nil {
+			return nil, err
+		}
+		total = len(all)
+	}
 	request.What = invoice.WhatFiles
 	in, err := ask(ctx, client, request)
 	if err = cmp.Or(err, os.MkdirAll(dir, 0o750)); err != nil {
@@ -86,8 +96,12 @@ func writeFiles(ctx context.Context, a *cli.App, client *cli.Client, request *cl
 			return nil, err
 		}
 		list = append(list, file.Invoice)
+		if total > 1 {
+			bar.Update("Writing", int64(min(len(list), total)), int64(total), fmt.Sprint(total, " documents"))
+		}
 		d := file.Document
 		if d == nil {
+			bar.End()
 			a.Printf("No files for %s: a restore lost it. Keep the copy that was sent.\n", file.Invoice.Number)
 			continue
 		}
@@ -100,6 +114,7 @@ func writeFiles(ctx context.Context, a *cli.App, client *cli.Client, request *cl
 			return nil, err
 		}
 		if len(missing) > 0 {
+			bar.End()
 			a.Printf("%s.pdf shows code points for %q: install a font that has these characters, and write it again.\n", d.Invoice.Number, string(missing))
 		}
 		path := filepath.Join(dir, filepath.Base(d.Invoice.Number))

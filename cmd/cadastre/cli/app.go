@@ -43,6 +43,8 @@ type App struct {
 	BeforeCommand func(*fsmpb.Command)
 
 	nameOrder nameOrder
+	// activity is nil unless ShowActivity has found a terminal.
+	activity *activity
 }
 
 // UsageError is returned by a command that finds its command line wrong.

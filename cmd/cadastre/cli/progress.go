@@ -2,14 +2,12 @@ package cli
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"sync"
 	"time"
 
-	"golang.org/x/term"
-
 	"cadastre/cluster/seed"
+	"cadastre/registry"
 )
 
 // ProgressBar shows a person at a terminal how far some work has come. It prints nothing unless
@@ -24,6 +22,11 @@ type ProgressBar struct {
 // Show shows how many of the total bytes are done.
 func (b *ProgressBar) Show(what string, done, total int64) {
 	b.Update(what, done, total, fmt.Sprintf("%d MiB", total>>20))
+}
+
+// ShowPlan shows how many objects of a plan have had their turn.
+func (b *ProgressBar) ShowPlan(c registry.PlanCounts) {
+	b.Update("Changing", int64(c.Total()-c.Waiting), int64(c.Total()), fmt.Sprint(c.Total(), " objects"))
 }
 
 // Update shows how much of the total is done. whole is the total as people read it, such as "12
@@ -58,8 +61,7 @@ func (b *ProgressBar) End() {
 
 // NewProgressBar returns a bar that is drawn only if standard error is a terminal.
 func (a *App) NewProgressBar() *ProgressBar {
-	f, ok := a.Stderr.(*os.File)
-	return &ProgressBar{app: a, Enabled: ok && term.IsTerminal(int(f.Fd())), shown: -1}
+	return &ProgressBar{app: a, Enabled: isTerminal(a.Stderr), shown: -1}
 }
 
 // progressStep is how often a progress bar is drawn anew.
@@ -68,8 +70,7 @@ const progressStep = 200 * time.Millisecond
 // SeedProgress returns a function that shows how much of a copied state has arrived. It returns nil
 // unless standard error is a terminal.
 func (a *App) SeedProgress() func(seed.Progress) {
-	f, ok := a.Stderr.(*os.File)
-	if !ok || !term.IsTerminal(int(f.Fd())) {
+	if !isTerminal(a.Stderr) {
 		return nil
 	}
 	var mu sync.Mutex

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 
 	"golang.org/x/term"
@@ -19,10 +18,7 @@ const maxAnswerBytes = 1024
 var errDeclined = errors.New("nothing was changed")
 
 // IsInteractive reports whether a person at a terminal could answer a question.
-func (a *App) IsInteractive() bool {
-	f, isFile := a.Stdin.(*os.File)
-	return isFile && term.IsTerminal(int(f.Fd()))
-}
+func (a *App) IsInteractive() bool { return isTerminal(a.Stdin) }
 
 // Confirm asks and returns an error unless the answer is yes. A dry run only shows the question.
 func (a *App) Confirm(question string) error {
@@ -59,8 +55,10 @@ func (a *App) ReadPassword(file string) (string, error) {
 		return checkPassword(line)
 	}
 	a.Printf("Password: ")
-	if f, ok := a.Stdin.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
-		secret, err := term.ReadPassword(int(f.Fd()))
+	if a.IsInteractive() {
+		done := a.activity.awaitInput()
+		secret, err := term.ReadPassword(int(fileOf(a.Stdin).Fd()))
+		done(true)
 		a.Printf("\n")
 		if err != nil {
 			return "", fmt.Errorf("read the password: %w", err)

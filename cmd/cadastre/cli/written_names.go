@@ -1,11 +1,6 @@
 package cli
 
 import (
-	"io"
-	"os"
-
-	"golang.org/x/term"
-
 	"cadastre/query/listing"
 )
 
@@ -13,11 +8,6 @@ import (
 // ("written") form, which is the case if a person reads the output. Scripts get only the ASCII
 // form, so that each name stays one word.
 func (a *App) showsWrittenNames() bool { return !a.CSV && isTerminal(a.Stdout) }
-
-func isTerminal(w io.Writer) bool {
-	f, isFile := w.(*os.File)
-	return isFile && term.IsTerminal(int(f.Fd()))
-}
 
 // FormatNames gives the internationalised names of a text in both forms, if it goes to a terminal.
 func (a *App) FormatNames(text string) string {

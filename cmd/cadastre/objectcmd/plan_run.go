@@ -146,9 +146,7 @@ func (p *planning) run(ctx context.Context, a *cli.App, client *cli.Client, acti
 // awaitPlan waits for the end of a plan, and prints what it has left out.
 func awaitPlan(ctx context.Context, a *cli.App, client *cli.Client, number uint64, isUndo bool) error {
 	bar := a.NewProgressBar()
-	_, err := plans.Await(ctx, client, number, func(c registry.PlanCounts) {
-		bar.Update("Changing", int64(c.Total()-c.Waiting), int64(c.Total()), fmt.Sprint(c.Total(), " objects"))
-	})
+	_, err := plans.Await(ctx, client, number, bar.ShowPlan)
 	bar.End()
 	if err != nil {
 		return fmt.Errorf("%w; a plan goes on without this command, see: cadastre plan show %d", cli.UserError(err), number)

@@ -103,7 +103,10 @@ func moveRegistrar(ctx context.Context, a *cli.App, client *cli.Client, move *fs
 		return err
 	}
 	if number := result.GetPlan(); number != 0 {
-		switch p, err := plans.Await(ctx, client, number, func(registry.PlanCounts) {}); {
+		bar := a.NewProgressBar()
+		p, err := plans.Await(ctx, client, number, bar.ShowPlan)
+		bar.End()
+		switch {
 		case err != nil:
 			return fmt.Errorf("the move goes on without this command: %w", cli.UserError(err))
 		case p.GetState() != string(registry.PlanDone):

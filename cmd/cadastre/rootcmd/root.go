@@ -198,6 +198,8 @@ func prepare(a *cli.App, cmd *cobra.Command) {
 			return err
 		}
 		a.Started = true
+		a.ShowActivity(cmd.CommandPath())
+		defer a.HideActivity()
 		return inner(cmd, args)
 	}
 }

@@ -1,6 +1,7 @@
 package staffcmd
 
 import (
+	"bufio"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -87,6 +88,9 @@ type eventPrinter struct {
 }
 
 func (r *eventPrinter) run(ctx context.Context) error {
+	if r.follows {
+		r.app.HideActivity()
+	}
 	for {
 		err := r.readFromOneNode(ctx)
 		if r.follows && ctx.Err() != nil {
@@ -121,10 +125,8 @@ func (r *eventPrinter) readFromOneNode(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		for _, event := range response.GetEvents() {
-			if err := r.print(event); err != nil {
-				return err
-			}
+		if err := r.print(response.GetEvents()); err != nil {
+			return err
 		}
 		r.request.After = response.GetNext()
 		r.request.SinceMs = nil
@@ -153,17 +155,20 @@ func (r *eventPrinter) call(ctx context.Context, client *cli.Client) (*clusterpb
 	return nil, err
 }
 
-func (r *eventPrinter) print(encoded []byte) error {
-	line := string(encoded)
-	if !r.app.JSON {
-		var e events.Event
-		if err := json.Unmarshal(encoded, &e); err != nil {
-			return fmt.Errorf("read an event: %w", err)
+func (r *eventPrinter) print(page [][]byte) error {
+	out := bufio.NewWriter(r.app.Stdout)
+	for _, encoded := range page {
+		line := string(encoded)
+		if !r.app.JSON {
+			var e events.Event
+			if err := json.Unmarshal(encoded, &e); err != nil {
+				return fmt.Errorf("read an event: %w", err)
+			}
+			line = cli.Printable(fmt.Sprintf("%-24s  %s  %s  %s", e.Timestamp, e.Cursor, e.Type, r.app.FormatNames(eventSummary(&e.Data))))
 		}
-		line = cli.Printable(fmt.Sprintf("%-24s  %s  %s  %s", e.Timestamp, e.Cursor, e.Type, r.app.FormatNames(eventSummary(&e.Data))))
+		_, _ = out.WriteString(line + "\n") // an error here is returned by Flush
 	}
-	_, err := fmt.Fprintln(r.app.Stdout, line)
-	return err
+	return out.Flush()
 }
 
 func eventSummary(d *events.EventData) string {
