@@ -31,7 +31,7 @@ func (s *Service) Audit(ctx context.Context, req *clusterpb.AuditRequest) (*clus
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		v := s.visibleTo(ctx, tx)
 		out.Incomplete = !tx.IsAuditComplete()
-		_, err := auditQuery(req).Each(ctx, tx, func(c *store.Change, _ history.Place) bool {
+		_, err := auditQuery(req).Each(ctx, tx, nil, func(c *store.Change, _ history.Place) bool {
 			out.More = len(out.GetChanges()) == limit
 			if !out.GetMore() {
 				out.Changes = append(out.Changes, auditedChange(c, v.Read(v.ReasonOfChange(c))))

@@ -18,7 +18,7 @@ const (
 	defaultEventLimit, maxEventLimit = 100, 1000
 	// maxEventRead bounds the changes that one read of the feed scans, which matters for a caller
 	// who may see only few of them. Such a read takes some tens of milliseconds.
-	maxEventRead = 10_000
+	maxEventRead = 2000
 	// maxEventWait is the longest wait that a caller may ask for. The answer still comes after
 	// longestEventWait, because proxies commonly give up after a minute.
 	maxEventWait, longestEventWait = time.Minute, 50 * time.Second

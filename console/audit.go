@@ -16,6 +16,9 @@ import (
 	"cadastre/store"
 )
 
+// maxAuditRead is the history.Query.MaxRead of a page, which takes some tens of milliseconds to reach.
+const maxAuditRead = 30_000
+
 func auditRoutes() []route {
 	staff := access{Staff: registry.ViewerRole}
 	return []route{
@@ -101,12 +104,9 @@ func (req *request) auditQuery(after string) (q *history.Query, err error) {
 	if err != nil {
 		return nil, err
 	}
-	q = &history.Query{Actor: actor, Object: req.value("object"), OfCluster: req.value("kind") == "cluster", MaxRead: maxScannedRows}
+	q = &history.Query{Actor: actor, Object: req.value("object"), OfCluster: req.value("kind") == "cluster", MaxRead: maxAuditRead}
 	if req.isStaff() {
 		q.Node = req.value("node")
-	}
-	if !req.seesEverything() {
-		q.MaxRead /= 2 // each change is read with its object
 	}
 	if name, err := registry.ParseTypedName(q.Object); err == nil && strings.Contains(string(name), "xn--") {
 		q.Object = string(name)
@@ -139,16 +139,19 @@ func (req *request) eachChange(after string, yield func(row) bool) error {
 	return req.view(func(tx *store.ReadTx) error {
 		a := &auditReader{v: req, tx: tx}
 		view := req.visibleIn(tx)
-		stop, err := q.Each(req.ctx, tx, func(c *store.Change, place history.Place) bool {
-			if !a.sees(c, q.Actor != "") {
-				return true
+		q.MayShow = func(t *store.ChangeTraits) (bool, store.TextTest) {
+			return a.maySee(t, q.Actor != ""), textTestOf(t, search)
+		}
+		shows := func(c *store.Change) bool {
+			if isSeen := a.sees(c, q.Actor != ""); !isSeen || search == "" {
+				return isSeen
 			}
+			return strings.Contains(strings.ToLower(a.actionCell(c).Text+" "+listing.WithWrittenNames(c.Key)), search) || view.ExplanationOfChange(c).Contains(search)
+		}
+		stop, err := q.Each(req.ctx, tx, shows, func(c *store.Change, place history.Place) bool {
 			action := a.actionCell(c)
 			reason := view.ExplanationOfChange(c)
 			action.Class = "wide"
-			if search != "" && !strings.Contains(strings.ToLower(action.Text+" "+listing.WithWrittenNames(c.Key)), search) && !reason.Contains(search) {
-				return true
-			}
 			kind := kindOption(c.Kind)
 			object := objectCell(c.Kind, c.Key)
 			object.Text = req.zone.withReadableTimes(object.Text) // some changes are about an instant
@@ -240,6 +243,6 @@ func (a *auditReader) sees(c *store.Change, isActorRequested bool) bool {
 	case c.IsFirst || c.Kind == 0 || (!c.Deleted && !describeCause(&c.Cause).Has(core.MayChangeSponsor)):
 		return false
 	default:
-		return w.seesRecord(newRecord(history.Before(a.tx, c.ROID, c.Index, c.InEntry)))
+		return w.seesRecord(newRecord(a.tx.VersionBefore(c)))
 	}
 }

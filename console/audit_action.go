@@ -23,7 +23,7 @@ func actionByDifference(tz timeZone, tx *store.ReadTx, c *store.Change) string {
 	case c.Deleted:
 		return "Deleted automatically"
 	}
-	old := newRecord(history.Before(tx, c.ROID, c.Index, c.InEntry))
+	old := newRecord(tx.VersionBefore(c))
 	next := newRecord(c.Content)
 	if old == nil || next == nil {
 		return ""
@@ -34,7 +34,7 @@ func actionByDifference(tz timeZone, tx *store.ReadTx, c *store.Change) string {
 // holdAction names a change of a domain's locks that only set or lifted the registry's hold. It
 // returns "" for any other.
 func holdAction(tx *store.ReadTx, c *store.Change) string {
-	before := history.Before(tx, c.ROID, c.Index, c.InEntry)
+	before := tx.VersionBefore(c)
 	if before == nil || before.Deleted || c.Content == nil {
 		return ""
 	}

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/registry/money"
 	"cadastre/store"
@@ -79,7 +78,7 @@ func (a *auditReader) registrarStepOf(c *store.Change) *registrarStep {
 	if s := a.registrar; s != nil && s.change.ROID == c.ROID && s.change.Index == c.Index && s.change.InEntry == c.InEntry {
 		return s
 	}
-	before := history.Before(a.tx, c.ROID, c.Index, c.InEntry)
+	before := a.tx.VersionBefore(c)
 	s := &registrarStep{change: new(*c), registrar: c.Content.Registrar(), isFirst: before == nil}
 	if !s.isFirst {
 		s.changed, s.paid = changedParts(before, c.Content), paymentAmounts(a.tx, s.registrar, c.Index)

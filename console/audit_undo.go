@@ -99,6 +99,11 @@ func (a *auditReader) hasLeft(c *store.Change) bool {
 	if a.v.isStaff() || c.Kind == 0 {
 		return false
 	}
+	if c.Kind == registry.KindDomain { // the present row is much cheaper than the last version
+		if d, found := a.tx.Domain(registry.DomainName(c.Key)); found && d.ROID == c.ROID {
+			return !a.v.seesRecord(&record{Provenance: &d.Provenance, Domain: d})
+		}
+	}
 	now := newRecord(history.Before(a.tx, c.ROID, math.MaxUint64, 0))
 	return now != nil && !a.v.seesRecord(now)
 }

@@ -370,6 +370,7 @@ func holdAndRelease(t *testing.T, w *world, names int) {
 			w.view(func(tx *store.ReadTx) {
 				changed := 0
 				tx.ChangesBack(w.index+1, func(c *store.Change) bool {
+					tx.ReadChange(c)
 					if c.Index == w.index && c.Kind == registry.KindDomain {
 						changed++
 					}

@@ -215,3 +215,54 @@ func (tx *ReadTx) VerifyArchive(next func() bool) {
 		return !slices.ContainsFunc(rows, func(storedRow) bool { return !next() })
 	})
 }
+
+// openBlock is the block in which a view last looked for a version.
+type openBlock struct {
+	last []byte
+	expansion
+}
+
+// archivedWithPrevious returns copies of a row of the archive and of the row before it in its
+// block. The key of either is nil if there is no such row. It is for a view that reads rows in no
+// order, and so expands a block only up to the row.
+func (tx *ReadTx) archivedWithPrevious(k key) (row, previous storedRow) {
+	open := tx.openBlock.Swap(nil)
+	if open == nil {
+		open = &openBlock{}
+	}
+	if tx.turnTo(open, k) {
+		for at := 0; bytes.Compare(row.key, k) < 0; {
+			previous = row
+			row.key, at = open.counted(at)
+			row.value, at = open.counted(at)
+		}
+	}
+	defer tx.openBlock.Store(open)
+	if !bytes.Equal(row.key, k) {
+		return storedRow{}, storedRow{}
+	}
+	return storedRow{key: k, value: bytes.Clone(row.value)}, storedRow{key: bytes.Clone(previous.key), value: bytes.Clone(previous.value)}
+}
+
+// turnTo opens the block that covers a key, and reports whether there is one. Unlike a scan, it does
+// not read ahead to the next block.
+func (tx *ReadTx) turnTo(open *openBlock, k key) (found bool) {
+	iter, err := newIter(tx.source, blockKey(k), prefixEnd(blockKey(k[:1])))
+	if err != nil {
+		panic(fault("read", err))
+	}
+	var last, block []byte
+	if found = iter.First(); found && !bytes.Equal(open.last, iter.Key()[1:]) {
+		last, block = bytes.Clone(iter.Key()[1:]), bytes.Clone(iter.Value())
+	}
+	if err := iter.Close(); err != nil {
+		panic(fault("read", err))
+	}
+	if last != nil {
+		open.last = last
+		if !open.begin(block) {
+			corrupt("block of the archive", errRow)
+		}
+	}
+	return found
+}

@@ -175,33 +175,108 @@ func compress(text []byte) []byte {
 
 // expand is the reverse of compress. It reports false for what compress cannot have made.
 func expand(block []byte) (text []byte, ok bool) {
-	size, n := binary.Uvarint(block)
-	if n <= 0 || size > maxBlockText {
+	var e expansion
+	if !e.begin(block) || !e.reach(e.size+1) {
 		return nil, false
 	}
-	text = make([]byte, 0, size)
-	block = block[n:]
-	for distance := uint64(0); ; {
-		var literal []byte
-		if literal, block, ok = cutCounted(block); !ok || len(literal) > cap(text)-len(text) {
-			return nil, false
+	return e.room[:e.size:e.size], true
+}
+
+// shortCopy is the length up to which bytes are copied by moves of a fixed size, which are
+// several times as fast as a call of copy. They may write beyond the end of the text.
+const shortCopy = 32
+
+func copyShort(to, from []byte) {
+	first, second := [shortCopy / 2]byte(from), [shortCopy / 2]byte(from[shortCopy/2:])
+	*(*[shortCopy / 2]byte)(to) = first
+	*(*[shortCopy / 2]byte)(to[shortCopy/2:]) = second
+}
+
+// shortUvarint is binary.Uvarint, with a fast path for one byte and for two.
+func shortUvarint(b []byte) (value uint64, n int) {
+	if len(b) > 1 && b[0]&b[1] < 0x80 {
+		isLong := uint64(b[0] >> 7)
+		return uint64(b[0]&0x7f) | uint64(b[1])<<7*isLong, 1 + int(isLong)
+	}
+	return binary.Uvarint(b)
+}
+
+// expansion is a block whose text is expanded only as far as it is needed.
+type expansion struct {
+	// rest is the part of the block that has not been read.
+	rest []byte
+	// room holds the first done bytes of the text, which has size bytes in all.
+	room       []byte
+	done, size int
+	distance   uint64
+	isEnded    bool
+}
+
+// begin starts on a block, and overwrites the text of the previous one.
+func (e *expansion) begin(block []byte) (ok bool) {
+	size, n := binary.Uvarint(block)
+	if n <= 0 || size > maxBlockText {
+		return false
+	}
+	*e = expansion{rest: block[n:], room: e.room, size: int(size)}
+	if len(e.room) < e.size+shortCopy {
+		e.room = make([]byte, e.size+shortCopy)
+	}
+	return true
+}
+
+// reach expands the text until it has that many bytes or ends. It reports false for what compress
+// cannot have made.
+func (e *expansion) reach(wanted int) (ok bool) {
+	rest, room, done, distance := e.rest, e.room, e.done, e.distance
+	for done < wanted && !e.isEnded {
+		count, n := shortUvarint(rest)
+		if n <= 0 || count > uint64(len(rest)-n) || count > uint64(e.size-done) {
+			return false
 		}
-		text = append(text, literal...)
-		if len(block) == 0 {
-			return text, uint64(len(text)) == size
+		if rest = rest[n:]; count <= shortCopy && len(rest) >= shortCopy {
+			copyShort(room[done:], rest)
+		} else {
+			copy(room[done:], rest[:count])
 		}
-		length, n := binary.Uvarint(block)
+		done += int(count)
+		if rest = rest[count:]; len(rest) == 0 {
+			e.isEnded = true
+			break
+		}
+		length, n := shortUvarint(rest)
 		if n > 0 && length%2 == 1 {
-			block = block[n:]
-			distance, n = binary.Uvarint(block)
+			rest = rest[n:]
+			distance, n = shortUvarint(rest)
 		}
-		if length /= 2; n <= 0 || distance == 0 || distance > uint64(len(text)) || length > uint64(cap(text)-len(text)) {
-			return nil, false
+		if length /= 2; n <= 0 || distance == 0 || distance > uint64(done) || length > uint64(e.size-done) {
+			return false
 		}
-		block = block[n:]
-		// a repetition may overlap its own output
-		for from, end := len(text)-int(distance), len(text)+int(length); len(text) < end; {
-			text = append(text, text[from:min(len(text), from+end-len(text))]...)
+		rest = rest[n:]
+		from, end := done-int(distance), done+int(length)
+		if length <= min(shortCopy, distance) {
+			copyShort(room[done:], room[from:])
+			done = end
+		}
+		for done < end { // a repetition may overlap its own output
+			done += copy(room[done:end], room[from:done])
 		}
 	}
+	e.rest, e.done, e.distance = rest, done, distance
+	return !e.isEnded || done == e.size
+}
+
+// counted returns the bytes after the count at a place of the text, and the place after them.
+func (e *expansion) counted(at int) (counted []byte, next int) {
+	if at+binary.MaxVarintLen64 > e.done && !e.reach(at+binary.MaxVarintLen64) {
+		corrupt("block of the archive", errRow)
+	}
+	count, n := binary.Uvarint(e.room[at:e.done])
+	if n <= 0 || count > uint64(e.size-at-n) {
+		corrupt("block of the archive", errRow)
+	}
+	if next = at + n + int(count); next > e.done && !e.reach(next) {
+		corrupt("block of the archive", errRow)
+	}
+	return e.room[at+n : next], next
 }

@@ -44,6 +44,14 @@ func (tx *ReadTx) lastArchivePass() archivePass {
 	return readValue("pass of the archive", []byte(cursor), archivePassFields)
 }
 
+// archivedBefore returns the entry before which a view's versions are in blocks, or soon will be.
+func (tx *ReadTx) archivedBefore() uint64 {
+	if tx.passEntry.Load() == 0 {
+		tx.passEntry.Store(max(1, tx.lastArchivePass().entry))
+	}
+	return tx.passEntry.Load()
+}
+
 // IsArchiving reports whether ticks are moving rows of the past into compressed blocks.
 func (tx *ReadTx) IsArchiving() bool { return tx.lastArchivePass().next != "" }
 

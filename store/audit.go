@@ -38,6 +38,8 @@ type Change struct {
 	IsFirst bool
 	// Content is the version of the object that the change made.
 	Content *Version
+	// previous is the row before that version in the history, if it was found on the way.
+	previous *storedRow
 }
 
 // entryChanges holds the changes of one log entry, except those that created an object.
@@ -46,9 +48,11 @@ type entryChanges struct {
 	changes []Change
 }
 
+const fieldEntryChange = 2
+
 func entryChangesFields(f *fields, e *entryChanges) {
 	f.time(1, &e.at)
-	messages(f, 2, &e.changes, entryChangeFields)
+	messages(f, fieldEntryChange, &e.changes, entryChangeFields)
 }
 
 // entryChangeFields describes a stored Change. For the change of an object, only the ROID and the
@@ -170,29 +174,35 @@ func cutVersionKey(rest []byte) (roid registry.ROID, place []byte) {
 }
 
 // ChangesBack calls fn for all changes before the entry at index, the latest first, until it
-// returns false.
+// returns false. A change may have only its place and its ROID until it is given to ReadChange.
 func (tx *ReadTx) ChangesBack(before uint64, fn func(*Change) bool) {
 	made := &entriesBack{tx: tx, table: tableVersions, before: before}
 	changed := &entriesBack{tx: tx, table: tableChanges, before: before}
 	for {
 		index := max(made.index(), changed.index())
-		if index == 0 {
+		if index == 0 || !eachChangeBack(index, made.take(index), changed.take(index), fn) {
 			return
 		}
-		var changes []Change
-		for _, row := range made.take(index) {
-			changes = append(changes, firstChanges(index, row.value)...)
-		}
-		for _, row := range changed.take(index) {
-			changes = append(changes, tx.laterChanges(index, row)...)
-		}
-		slices.SortStableFunc(changes, func(a, b Change) int { return int(b.InEntry) - int(a.InEntry) })
-		for i := range changes {
-			if !fn(&changes[i]) {
-				return
-			}
+	}
+}
+
+// eachChangeBack is ChangesBack for one entry, with its rows in tableVersions and tableChanges.
+func eachChangeBack(index uint64, made, changed []entryRow, fn func(*Change) bool) (goesOn bool) {
+	var changes []*Change
+	add := func(more []Change) {
+		for i := range more {
+			more[i].Index = index
+			changes = append(changes, &more[i])
 		}
 	}
+	for _, row := range made {
+		add(firstChanges(index, row.value))
+	}
+	for _, row := range changed {
+		add(changesOfRow(row))
+	}
+	slices.SortStableFunc(changes, func(a, b *Change) int { return int(b.InEntry) - int(a.InEntry) })
+	return !slices.ContainsFunc(changes, func(c *Change) bool { return !fn(c) })
 }
 
 // firstChanges returns a change for each object that the entry at index created. value is the
@@ -210,7 +220,7 @@ func firstChanges(index uint64, value []byte) (changes []Change) {
 // changesOfRow returns the changes in a row of tableChanges, without reading their versions.
 func changesOfRow(row entryRow) (changes []Change) {
 	if len(row.rest) == 0 {
-		var entry entryChanges
+		entry := entryChanges{changes: make([]Change, 0, countFields(row.value, fieldEntryChange))}
 		readRow("changes", row.value, &entry, entryChangesFields)
 		changes = entry.changes
 		for i := range changes {
@@ -229,24 +239,40 @@ func changesOfRow(row entryRow) (changes []Change) {
 func (tx *ReadTx) laterChanges(index uint64, row entryRow) []Change {
 	changes := changesOfRow(row)
 	for i := range changes {
-		c := &changes[i]
-		c.Index = index
-		if c.ROID == "" {
-			continue
-		}
-		v := tx.versionOfChange(index, c)
-		c.Cause = v.Cause
-		c.Kind = v.Kind
-		c.Key = v.Key
-		c.Deleted = v.Deleted
-		c.Content = v
+		changes[i].Index = index
+		tx.ReadChange(&changes[i])
 	}
 	return changes
 }
 
+// ReadChange completes a change from its version, unless that has been done.
+func (tx *ReadTx) ReadChange(c *Change) {
+	if c.ROID == "" || c.Content != nil {
+		return
+	}
+	v := tx.versionOfChange(c.Index, c)
+	c.Cause = v.Cause
+	c.Kind = v.Kind
+	c.Key = v.Key
+	c.Deleted = v.Deleted
+	c.Content = v
+}
+
 // versionOfChange returns the version that a change in a row of tableChanges made.
 func (tx *ReadTx) versionOfChange(index uint64, c *Change) *Version {
-	value, found := tx.get(tableHistory.key().str(string(c.ROID)).uint(index).uint32(c.InEntry))
+	k := historyKey(c.ROID, registry.LogPlace{Index: index, InEntry: c.InEntry})
+	var value []byte
+	found := false
+	if tx.cache == nil && index < tx.archivedBefore() {
+		row, previous := tx.archivedWithPrevious(k)
+		value, found = row.value, row.key != nil
+		if previous.key != nil {
+			c.previous = &previous
+		}
+	}
+	if !found {
+		value, found = tx.get(k)
+	}
 	if !found {
 		corrupt("changes", errRow)
 	}
@@ -254,6 +280,28 @@ func (tx *ReadTx) versionOfChange(index uint64, c *Change) *Version {
 	v.Index = index
 	v.InEntry = c.InEntry
 	return v
+}
+
+// VersionBefore returns the version that a change replaced, nil if the object had none.
+func (tx *ReadTx) VersionBefore(c *Change) (before *Version) {
+	if c.IsFirst {
+		return nil
+	}
+	if c.previous == nil {
+		tx.VersionsBack(c.ROID, c.Index, c.InEntry, func(v *Version) bool {
+			before = v
+			return false
+		})
+		return before
+	}
+	// The versions of an object go into blocks oldest first, so none lies between the two rows.
+	if roid, place := cutVersionKey(c.previous.key[1:]); roid == c.ROID {
+		return placedVersion(place, c.previous.value)
+	}
+	if first := tx.firstVersion(c.ROID); first != nil && first.Place().Precedes(c.Content.Place()) {
+		return first
+	}
+	return nil
 }
 
 // entryRow is a row whose key begins with the index of an entry; rest is what follows.

@@ -63,6 +63,7 @@ func TestChangesAreFoundByTime(t *testing.T) {
 	err = s.View(func(tx *ReadTx) error {
 		since = tx.EntryAfter(begin.Add(time.Duration(raised-1) * time.Hour))
 		tx.ChangesBack(^uint64(0), func(c *Change) bool {
+			tx.ReadChange(c)
 			got = append(got, fmt.Sprintf("%d %s %s%s", c.Index, c.Actor, c.Key, c.ROID))
 			return true
 		})

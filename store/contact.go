@@ -99,7 +99,7 @@ func contactFields(f *fields, c *registry.Contact) {
 		f.flag(1, &d.Flag)
 		texts(f, 2, &d.Fields)
 	})
-	optional(f, 18, &c.Transfer, transferFields)
+	optional(f, fieldContactTransfer, &c.Transfer, transferFields)
 	message(f, 30, &c.AdditionalEmail, c.AdditionalEmail.Address != "", func(f *fields, e *registry.AdditionalEmail) {
 		text(f, 1, &e.Address)
 		f.flag(2, &e.Primary)

@@ -5,7 +5,7 @@ import "cadastre/registry"
 // objectFields are those that all EPP objects have.
 func objectFields(f *fields, p *registry.Provenance, statuses *registry.Statuses) {
 	text(f, 1, &p.ROID)
-	text(f, 2, &p.Sponsor)
+	text(f, fieldSponsor, &p.Sponsor)
 	text(f, 3, &p.Creator)
 	f.time(4, &p.CreatedAt)
 	text(f, 5, &p.Updater)

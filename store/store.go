@@ -132,6 +132,8 @@ type Store struct {
 	snapshots  sharedSnapshots
 	settled    settled
 	rows       *rowCache
+	// changeIndex is replaced with db.
+	changeIndex *changeIndex
 }
 
 // InMemory in the place of a directory opens an empty state that touches no disk and is lost when it
@@ -248,6 +250,7 @@ func (s *Store) prepare() error {
 	s.tlds.reset()
 	s.pollQueues.reset()
 	s.registrars.reset()
+	s.changeIndex = &changeIndex{maxBytes: int(s.sizes.Blocks)}
 	s.requests.load(tx)
 	s.txCache.load(entries)
 	return nil
@@ -289,6 +292,7 @@ func (s *Store) View(fn func(tx *ReadTx) error) error {
 	if tx.tlds == nil {
 		tx.tlds = unsharedRows()
 	}
+	tx.changeIndex = s.changeIndex
 	if snapshot.version != 0 {
 		tx.rows, tx.version = s.rows, snapshot.version
 	}

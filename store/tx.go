@@ -50,6 +50,12 @@ type ReadTx struct {
 	version uint64
 	// blocks are made when a view first reads the archive.
 	blocks atomic.Pointer[recentBlocks]
+	// openBlock is nil while a lookup uses it.
+	openBlock atomic.Pointer[openBlock]
+	// passEntry is the result of archivedBefore, once that is known.
+	passEntry atomic.Uint64
+	// changeIndex lets filters skip changes; nil where they read all.
+	changeIndex *changeIndex
 	// passed is told of every scan between two keys; nil: nobody is.
 	passed func(iter iterator, lower, upper []byte)
 	// maxBound is what SetMaxBound has set.

@@ -103,6 +103,7 @@ func (w *world) checkErasures(tx *store.ReadTx) {
 		return
 	}
 	tx.ChangesBack(w.index+1, func(c *store.Change) bool {
+		tx.ReadChange(c)
 		if c.Kind != registry.KindDomain || c.Deleted {
 			return true
 		}

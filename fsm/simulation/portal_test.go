@@ -206,6 +206,7 @@ func (e *event) portalOrder() (order *fsmpb.Command) {
 		return order
 	}
 	e.tx.ChangesBack(e.result.GetIndex()+1, func(c *store.Change) bool {
+		e.tx.ReadChange(c)
 		if d, found := e.tx.Domain(registry.DomainName(c.Key)); found && c.Kind == registry.KindDomain && c.Index == e.result.GetIndex() {
 			actor := &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(d.Sponsor), Staff: e.sender()}
 			order = command(actor, &fsmpb.DomainUpdate{Name: c.Key, AuthInfo: &fsmpb.AuthInfo{}}, "domain_update")

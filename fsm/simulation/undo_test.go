@@ -343,6 +343,7 @@ func (w *world) undoEverybody(t *testing.T, name string, random *rand.Rand) (cha
 	var causes []store.Cause
 	w.view(func(tx *store.ReadTx) {
 		tx.ChangesBack(w.index+1, func(c *store.Change) bool {
+			tx.ReadChange(c)
 			if !c.IsFirst && c.Kind != 0 && c.Kind <= registry.KindContact && c.Actor != "" {
 				causes = append(causes, c.Cause)
 			}

@@ -8,7 +8,6 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
-	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -60,10 +59,7 @@ func factOf(tx *store.ReadTx, c *store.Change) *fact {
 	if c.Kind == 0 {
 		return f.ofCluster(tx, c)
 	}
-	var before *store.Version
-	if !c.IsFirst {
-		before = history.Before(tx, c.ROID, c.Index, c.InEntry)
-	}
+	before := tx.VersionBefore(c)
 	what, last := "updated", c.Content // last is the latest version that has content
 	switch {
 	case before != nil && before.Deleted, before == nil:
@@ -302,11 +298,13 @@ func (f *fact) erased(tx *store.ReadTx, roid registry.ROID, c *store.Change) {
 	})
 }
 
-// paymentsOf returns the events for the payments that an entry booked. Only staff book payments, so
-// the ledger is not searched for other entries. An import from another registry brings no payments,
-// so each payment is news.
+// mayBookPayments reports false if the change's command cannot have booked one. Only staff book
+// payments, and an import from another registry brings none, so each payment is news.
+func mayBookPayments(c *store.Change) bool { return isByStaff(c) && !isImport(c) }
+
+// paymentsOf returns the events for the payments that an entry booked.
 func paymentsOf(tx *store.ReadTx, index uint64, changes []store.Change) (payments []*fact) {
-	if !slices.ContainsFunc(changes, func(c store.Change) bool { return isByStaff(&c) }) {
+	if !slices.ContainsFunc(changes, func(c store.Change) bool { return mayBookPayments(&c) }) {
 		return nil
 	}
 	for _, row := range tx.PostingsOf(index) {

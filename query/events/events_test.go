@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -52,8 +53,29 @@ func (w *world) read(q events.Query) (page *events.Page) {
 	return page
 }
 
+// seenBy returns the events since the start. It also checks that the store's index finds the same,
+// for these types and for each type by itself.
 func (w *world) seenBy(a events.Audience, types ...string) []events.Event {
-	return w.read(events.Query{After: w.start, Audience: a, Types: types, Limit: 1000, MaxRead: 10000}).Events
+	w.t.Helper()
+	seen := w.read(events.Query{After: w.start, Audience: a, Types: types, Limit: 1000, MaxRead: 10000}).Events
+	expectSelected := func(types []string, want []events.Event) {
+		w.View(func(tx *store.ReadTx) {
+			got := events.ReadSelected(tx, events.Query{Audience: a, Types: types, Limit: 10000, MaxRead: 100000}).Events
+			got = slices.DeleteFunc(got, func(e events.Event) bool { return e.Place.Compare(w.start) <= 0 })
+			if !slices.EqualFunc(got, want, func(a, b events.Event) bool { return reflect.DeepEqual(a, b) }) {
+				w.t.Errorf("with the index and the types %v:\n%s", types, cmp.Diff(want, got))
+			}
+		})
+	}
+	expectSelected(types, seen)
+	byType := map[string][]events.Event{}
+	for _, e := range seen {
+		byType[e.Type] = append(byType[e.Type], e)
+	}
+	for eventType, want := range byType {
+		expectSelected([]string{eventType}, want)
+	}
+	return seen
 }
 
 func (w *world) expect(who string, got []events.Event, want ...string) {

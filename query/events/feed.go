@@ -2,6 +2,7 @@ package events
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"cadastre/registry"
@@ -49,43 +50,110 @@ func Read(tx *store.ReadTx, q Query) (*Page, error) {
 	if err := requireFeed(tx); err != nil {
 		return nil, err
 	}
-	page, epochs := &Page{Next: q.After}, epochsOf(tx, "")
-	// add moves past the next place, adds its event if the query wants it, and reports whether
-	// there is room for more.
-	add := func(place registry.EventPlace, f *fact) bool {
-		page.Next = place
-		if f != nil && matches(q.Types, f.Type) && q.Audience.shape(tx, f) {
-			f.Place, f.ID, f.Cursor = place, epochs.id(place), epochs.cursor(place)
-			page.Events = append(page.Events, f.Event)
+	return newReading(tx, q).read(), nil
+}
+
+func newReading(tx *store.ReadTx, q Query) *reading {
+	return &reading{Query: q, tx: tx, page: &Page{Next: q.After}, epochs: epochsOf(tx, "")}
+}
+
+func (r *reading) read() *Page {
+	tx, page := r.tx, r.page
+	entriesFrom(tx, r.After.Index, r.entry)
+	for r.selection != nil && !page.More {
+		next := r.nextSelected()
+		if next == math.MaxUint64 {
+			break
 		}
-		page.More = len(page.Events) >= q.Limit
-		return !page.More
+		page.Next = registry.EventPlace{Index: next}
+		page.Read += seekChanges
+		entriesFrom(tx, next, r.entry)
+		if page.Next.Index == next && !page.More { // no entry is left
+			break
+		}
 	}
-	entriesFrom(tx, q.After.Index, func(index uint64, changes []store.Change, invoices []*store.Invoice) bool {
-		if page.More = page.Read >= q.MaxRead; page.More {
-			return false
-		}
-		page.Read += len(changes) + len(invoices)
-		putPurgesFirst(changes)
-		others := slices.Concat(paymentsOf(tx, index, changes), issuedOf(invoices), auctionsOf(changes))
-		for n := range len(changes) + len(others) {
-			place := registry.EventPlace{Index: index, Count: uint32(n + 1)}
-			if place.Compare(q.After) <= 0 {
-				continue
-			}
-			if (n >= len(changes) && !add(place, others[n-len(changes)])) || (n < len(changes) && !add(place, factOf(tx, &changes[n]))) {
-				return false
-			}
-		}
-		page.Next = registry.EventPlace{Index: index + 1}
-		return true
-	})
 	applied, _ := tx.Applied()
 	if !page.More {
-		page.Next = slices.MaxFunc([]registry.EventPlace{q.After, {Index: applied + 1}}, registry.EventPlace.Compare)
+		page.Next = slices.MaxFunc([]registry.EventPlace{r.After, {Index: applied + 1}}, registry.EventPlace.Compare)
 	}
-	page.Cursor = epochs.cursor(page.Next)
-	return page, nil
+	page.Cursor = r.epochs.cursor(page.Next)
+	return page
+}
+
+const (
+	// selectAfter is the number of changes that a page reads in vain before it turns to the store's
+	// index. So a reader that keeps up with the log never has that built.
+	selectAfter = 200
+	// seekChanges is the cost of going on at another entry, measured in changes.
+	seekChanges = 5
+	// fullEnough is the number of events from which a page rather ends early than within a large
+	// entry, which the next page would have to read again.
+	fullEnough = 400
+)
+
+// reading is one call of Read.
+type reading struct {
+	Query
+	tx     *store.ReadTx
+	page   *Page
+	epochs *epochs
+	inVain int
+	// selection is nil while all entries are read.
+	selection   *store.Selection
+	hasSelected bool
+}
+
+// entry adds the events of a log entry, and reports whether to go on with the one that follows.
+func (r *reading) entry(index uint64, changes []store.Change, invoices []*store.Invoice) bool {
+	page := r.page
+	page.Read += len(changes) + len(invoices)
+	putPurgesFirst(changes)
+	others := slices.Concat(paymentsOf(r.tx, index, changes), issuedOf(invoices), auctionsOf(changes))
+	for n := range len(changes) + len(others) {
+		place := registry.EventPlace{Index: index, Count: uint32(n + 1)}
+		if place.Compare(r.After) <= 0 {
+			continue
+		}
+		if (n >= len(changes) && !r.add(place, others[n-len(changes)])) || (n < len(changes) && !r.add(place, factOf(r.tx, &changes[n]))) {
+			return false
+		}
+	}
+	page.Next = registry.EventPlace{Index: index + 1}
+	isFull := len(page.Events) >= fullEnough && len(page.Events)+len(changes) > r.Limit
+	if page.More = (isFull || page.Read >= r.MaxRead) && index < r.tx.LastChange(); page.More {
+		return false
+	}
+	if r.inVain >= selectAfter && !r.hasSelected {
+		r.hasSelected = true
+		r.selection = r.tx.SelectChanges(r.mayWant)
+	}
+	return r.selection == nil || index < r.selection.From
+}
+
+// add moves past the next place, adds its event if the query wants it, and reports whether there is
+// room for more.
+func (r *reading) add(place registry.EventPlace, f *fact) bool {
+	page := r.page
+	page.Next = place
+	if f != nil && matches(r.Types, f.Type) && r.Audience.shape(r.tx, f) {
+		f.Place, f.ID, f.Cursor = place, r.epochs.id(place), r.epochs.cursor(place)
+		page.Events = append(page.Events, f.Event)
+	} else {
+		r.inVain++
+	}
+	page.More = len(page.Events) >= r.Limit
+	return !page.More
+}
+
+// nextSelected returns the next entry that may have wanted events, math.MaxUint64 if there is none.
+func (r *reading) nextSelected() uint64 {
+	next := r.selection.EntryFrom(r.page.Next.Index)
+	if r.wantsMoney("invoice.issued") {
+		if invoice := r.tx.FirstInvoiceFrom(r.page.Next.Index); invoice != nil {
+			return min(next, invoice.Index)
+		}
+	}
+	return next
 }
 
 // TestType is the type of the event that a person has sent to try a webhook. It is in no feed.

@@ -16,6 +16,10 @@ import (
 // lookUpChanges is the cost of looking up the version of one change, measured in scanned changes.
 const lookUpChanges = 9
 
+// A walk that has read selectAfter changes in vain turns to the store's index, so that queries with
+// many results never have it built. While it is being built, the walk asks again after selectAgainAfter.
+const selectAfter, selectAgainAfter = 200, 5000
+
 // Place is the position of a change in a query's results: its log entry, and its index within that
 // entry, from the last.
 type Place struct {
@@ -37,6 +41,8 @@ type Query struct {
 	After Place
 	// MaxRead is the number of changes after which a walk stops.
 	MaxRead int
+	// MayShow lets a walk skip changes that the caller would not show; nil if it shows all.
+	MayShow store.ChangeTest
 }
 
 // Stop is the position at which a walk reached its read limit.
@@ -45,32 +51,80 @@ type Stop struct {
 	At time.Time
 }
 
-// Each calls fn for the changes that are asked for, the latest first, until it returns false.
-func (q *Query) Each(ctx context.Context, tx *store.ReadTx, fn func(*store.Change, Place) bool) (stop *Stop, err error) {
+// Each calls fn for the changes that are asked for and that shows accepts, the latest first, until
+// fn returns false. A nil shows accepts all.
+func (q *Query) Each(ctx context.Context, tx *store.ReadTx, shows func(*store.Change) bool, fn func(*store.Change, Place) bool) (*Stop, error) {
+	w := &walk{Query: *q, tx: tx, shows: shows, fn: fn, selectAt: selectAfter}
+	if w.run(ctx) {
+		w.run(ctx)
+	}
+	if w.stop != nil {
+		return w.stop, nil
+	}
+	return nil, ctx.Err()
+}
+
+// walk is one call of Each.
+type walk struct {
+	Query
+	tx    *store.ReadTx
+	shows func(*store.Change) bool
+	fn    func(*store.Change, Place) bool
+	// selection is nil until the walk has read selectAt changes in vain.
+	selection              *store.Selection
+	read, inVain, selectAt int
+	stop                   *Stop
+}
+
+// run goes through the changes from w.After on. It returns true if it has left off to go on with a
+// selection.
+func (w *walk) run(ctx context.Context) (hasSelected bool) {
 	var place Place
-	read := 0
-	for c := range q.candidates(tx) {
+	for c := range w.candidates() {
 		if c.Index != place.Index {
 			place = (Place{Index: c.Index})
 			if ctx.Err() != nil {
 				break
 			}
 		}
-		if place.Count++; place.Index == q.After.Index && place.Count <= q.After.Count {
+		if place.Count++; (place.Index == w.After.Index && place.Count <= w.After.Count) || (w.selection != nil && !w.selection.Has(c)) {
 			continue
 		}
-		if q.asksFor(c) && !fn(c, place) {
+		w.tx.ReadChange(c)
+		if !w.asksFor(c) || (w.shows != nil && !w.shows(c)) {
+			w.inVain++
+		} else if !w.fn(c, place) {
 			break
 		}
-		read++
+		w.read++
 		if !c.IsFirst {
-			read += lookUpChanges
+			w.read += lookUpChanges
 		}
-		if q.MaxRead > 0 && read >= q.MaxRead {
-			return &Stop{Place: place, At: c.At}, nil
+		if w.MaxRead > 0 && w.read >= w.MaxRead {
+			w.stop = &Stop{Place: place, At: c.At}
+			break
+		}
+		if w.inVain == w.selectAt && w.selection == nil && w.Object == "" {
+			w.selectAt += selectAgainAfter
+			if w.selection = w.tx.SelectChanges(w.mayAskFor); w.selection != nil {
+				w.After = place
+				return true
+			}
 		}
 	}
-	return nil, ctx.Err()
+	return false
+}
+
+// mayAskFor is the store.ChangeTest of the query.
+func (q *Query) mayAskFor(t *store.ChangeTraits) (may bool, text store.TextTest) {
+	c := &store.Change{Cause: *t.Cause(), Kind: t.Kind}
+	if t.IsByContact && strings.Contains(q.Actor, ":") { // the traits do not say which contact
+		c.Person = q.Actor
+	}
+	if may = q.asksFor(c); !may || q.MayShow == nil {
+		return may, store.TextTest{}
+	}
+	return q.MayShow(t)
 }
 
 func (q *Query) asksFor(c *store.Change) bool {
@@ -83,9 +137,10 @@ func (q *Query) asksFor(c *store.Change) bool {
 		(q.Node == "" || q.Node == c.Node)
 }
 
-// candidates returns the changes of all objects that ever had the name in q.Object. If that is
-// empty, it returns all changes in the span of time.
-func (q *Query) candidates(tx *store.ReadTx) iter.Seq[*store.Change] {
+// candidates returns the changes of all objects that ever had the name in w.Object. If that is
+// empty, it returns all changes in the span of time, or those of the selected entries.
+func (w *walk) candidates() iter.Seq[*store.Change] {
+	q, tx := &w.Query, w.tx
 	since := uint64(0)
 	before := uint64(math.MaxUint64)
 	if q.After.Index != 0 {
@@ -100,8 +155,12 @@ func (q *Query) candidates(tx *store.ReadTx) iter.Seq[*store.Change] {
 	if !q.Until.IsZero() {
 		before = min(before, tx.EntryAfter(q.Until))
 	}
+	changesBack := tx.ChangesBack
+	if w.selection != nil {
+		changesBack = w.selection.ChangesBack
+	}
 	return func(yield func(*store.Change) bool) {
-		tx.ChangesBack(before, func(c *store.Change) bool { return c.Index >= since && yield(c) })
+		changesBack(before, func(c *store.Change) bool { return c.Index >= since && yield(c) })
 	}
 }
 
