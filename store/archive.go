@@ -2,9 +2,7 @@ package store
 
 import (
 	"bytes"
-	"hash/crc32"
 	"slices"
-	"sync/atomic"
 )
 
 // The tables of the past only grow, and their rows differ little from their neighbours: a version
@@ -32,33 +30,28 @@ func blockKey(last []byte) key { return tableArchive.key().bytes(last) }
 // keyAfter returns the first key after k.
 func keyAfter(k []byte) key { return append(slices.Clip(k), 0) }
 
-// recentBlocks caches some of the blocks that a view has decoded. Readers of the past, such as the
-// feed of events, ask for one row after the other, and most rows lie in the same block as the
-// previous row.
-type recentBlocks [16]atomic.Pointer[[]storedRow]
-
-// rowsOfBlock decodes a block as decodeBlock does. In a view, whose blocks never change, the result
-// is cached, so the rows are shared and must not be changed.
+// rowsOfBlock decodes a block as decodeBlock does, and keeps the result. So the rows are shared and
+// must not be changed.
 func (tx *ReadTx) rowsOfBlock(last, block []byte) []storedRow {
-	if tx.cache != nil {
+	if tx.changesPast() {
 		return decodeBlock(last, block)
 	}
-	if tx.blocks.Load() == nil {
-		tx.blocks.CompareAndSwap(nil, new(recentBlocks))
+	rows, found := tx.blocks.find(string(last))
+	if !found {
+		const bytesOfSlices = 48
+		rows = decodeBlock(last, block)
+		tx.blocks.keep(string(rows[0].key), string(last), rows, sizeOfRows(rows)+bytesOfSlices*cap(rows))
 	}
-	recent := tx.blocks.Load()
-	slot := &recent[crc32.ChecksumIEEE(last)%uint32(len(recent))]
-	if kept := slot.Load(); kept != nil && bytes.Equal((*kept)[len(*kept)-1].key, last) {
-		return *kept
-	}
-	rows := decodeBlock(last, block)
-	slot.Store(&rows)
 	return rows
 }
 
 // blockFrom returns the rows of the table's first block that ends at or after the key from, or nil
-// if there is none.
+// if there is none. They must not be changed.
 func (tx *ReadTx) blockFrom(t table, from []byte) (rows []storedRow) {
+	if kept, found := tx.blocks.find(string(from)); found && table(from[0]) == t && !tx.changesPast() {
+		tx.recordRead()
+		return kept
+	}
 	prefix := blockKey(t.key())
 	tx.scanStored(prefix[:1], blockKey(from), prefixEnd(prefix), func(last, block []byte) bool {
 		rows = tx.rowsOfBlock(last, block)
@@ -108,6 +101,7 @@ func (tx *Tx) changeArchived(k string, value []byte, isDeleted bool) bool {
 		return false
 	}
 	tx.del(blockKey(rows[len(rows)-1].key))
+	rows = slices.Clone(rows)
 	rows[at].value = value
 	if isDeleted {
 		rows = slices.Delete(rows, at, at+1)
@@ -163,7 +157,10 @@ func (tx *ReadTx) scanArchivedBack(prefix, upper key, fn func(rest, value []byte
 	rows := tx.blockFrom(t, upper)
 	before := upper
 	for goesOn := true; ; {
-		previous := tx.blockBefore(t, before)
+		var previous storedRow
+		if len(rows) == 0 || bytes.Compare(rows[0].key, prefix) > 0 { // else no earlier block reaches the prefix
+			previous = tx.blockBefore(t, before)
+		}
 		lower := prefix
 		hasMore := bytes.Compare(previous.key, prefix) >= 0
 		if hasMore {

@@ -140,7 +140,7 @@ func (tx *Tx) addToBlock(rows []storedRow, budget *int) (others []storedRow) {
 	for _, row := range rows {
 		tx.staged.put(row.key, nil, stagedWrite{deleted: true})
 	}
-	block = append(block, rows...)
+	block = slices.Concat(block, rows)
 	slices.SortFunc(block, func(a, b storedRow) int { return bytes.Compare(a.key, b.key) })
 	*budget -= sizeOfRows(block) + len(rows)*archiveRowBytes
 	tx.putBlocks(block)

@@ -227,44 +227,26 @@ func isIndexed(account Account) bool { return account != AccountRevenue && accou
 // EachLedgerRow calls fn for every row that moves money from or to the account, oldest
 // first, until it returns false.
 func (tx *ReadTx) EachLedgerRow(account Account, fn func(*LedgerRow) bool) {
-	each := func(last uint64, value []byte) bool {
-		rows := decodePostings(last, value)
-		for i := range rows {
-			if row := &rows[i]; (row.From == account || row.To == account) && !fn(row) {
-				return false
-			}
-		}
-		return true
-	}
-	if !isIndexed(account) {
-		tx.scan(tablePostings.key(), nil, func(rest, value []byte) bool {
-			return each(decodeUint("postings of an entry", rest), value)
-		})
+	if isIndexed(account) {
+		tx.AccountRowsAfter(account, 0, fn)
 		return
 	}
-	tx.scan(tablePostingsByAcc.key().str(string(account)), nil, func(rest, _ []byte) bool {
-		last := decodeUint("index of postings", rest)
-		value, found := tx.get(tablePostings.key().uint(last))
-		if !found {
-			corrupt("index of postings", errRow)
-		}
-		return each(last, value)
+	tx.scan(tablePostings.key(), nil, func(rest, value []byte) bool {
+		return newPostings(decodeUint("postings of an entry", rest), value).after(0, account, fn)
 	})
 }
 
 // AccountRowsSince returns the rows of an indexed account from a time on, the newest first. It has those
 // of the entry that is being applied too, which the index still lacks.
 func (tx *ReadTx) AccountRowsSince(account Account, since time.Time) (rows []*LedgerRow) {
-	end := tx.LedgerLength() + 1
 	if tx.cache != nil {
-		for _, row := range slices.Backward(slices.Concat(tx.cache.packed.ledger, tx.cache.packed.stagedLedger)) {
-			end = row.Number
-			if (row.From == account || row.To == account) && !row.At.Before(since) {
-				rows = append(rows, new(row))
+		for _, number := range slices.Backward(tx.cache.packed.numbersOf(account)) {
+			if row := tx.cache.packed.posting(number); !row.At.Before(since) {
+				rows = append(rows, row)
 			}
 		}
 	}
-	tx.AccountRowsBefore(account, end, func(row *LedgerRow) bool {
+	tx.AccountRowsBefore(account, tx.LedgerLength()+1, func(row *LedgerRow) bool {
 		if row.At.Before(since) {
 			return false
 		}

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"slices"
 	"sort"
 	"time"
 )
@@ -10,13 +9,7 @@ import (
 // oldest first, until fn returns false.
 func (tx *ReadTx) LedgerAfter(number uint64, fn func(*LedgerRow) bool) {
 	tx.scan(tablePostings.key(), tablePostings.key().uint(number+1), func(rest, value []byte) bool {
-		rows := decodePostings(decodeUint("postings of an entry", rest), value)
-		for i := range rows {
-			if rows[i].Number > number && !fn(&rows[i]) {
-				return false
-			}
-		}
-		return true
+		return newPostings(decodeUint("postings of an entry", rest), value).after(number, "", fn)
 	})
 }
 
@@ -37,13 +30,7 @@ func (tx *ReadTx) LedgerBetween(begin, end time.Time, fn func(*LedgerRow) bool) 
 // AccountRowsAfter is like LedgerAfter, but for one account, which must not be the revenue account.
 func (tx *ReadTx) AccountRowsAfter(account Account, number uint64, fn func(*LedgerRow) bool) {
 	tx.scan(tablePostingsByAcc.key().str(string(account)), postingsByAccountKey(account, number+1), func(rest, _ []byte) bool {
-		rows := tx.postingsOf(account, rest)
-		for i := range rows {
-			if rows[i].Number > number && !fn(&rows[i]) {
-				return false
-			}
-		}
-		return true
+		return tx.indexedPostings(rest).after(number, account, fn)
 	})
 }
 
@@ -57,23 +44,16 @@ func (tx *ReadTx) AccountRowsBefore(account Account, number uint64, fn func(*Led
 		return false
 	})
 	tx.scanBack(prefix, end, func(rest, _ []byte) bool {
-		rows := tx.postingsOf(account, rest)
-		for i := range slices.Backward(rows) {
-			if rows[i].Number < number && !fn(&rows[i]) {
-				return false
-			}
-		}
-		return true
+		return tx.indexedPostings(rest).before(number, account, fn)
 	})
 }
 
-// postingsOf returns the account's ledger rows in one log entry. indexed is the end of a key of
-// tablePostingsByAcc, which identifies the entry's postings.
-func (tx *ReadTx) postingsOf(account Account, indexed []byte) []LedgerRow {
+// indexedPostings returns the postings that the end of a key of tablePostingsByAcc leads to.
+func (tx *ReadTx) indexedPostings(indexed []byte) *postings {
 	last := decodeUint("index of postings", indexed)
-	value, found := tx.get(tablePostings.key().uint(last))
-	if !found {
+	p := tx.postingsWith(last)
+	if p == nil || p.last != last {
 		corrupt("index of postings", errRow)
 	}
-	return slices.DeleteFunc(decodePostings(last, value), func(r LedgerRow) bool { return r.From != account && r.To != account })
+	return p
 }

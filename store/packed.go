@@ -1,6 +1,9 @@
 package store
 
 import (
+	"cmp"
+	"slices"
+	"sort"
 	"strconv"
 	"strings"
 	"time"
@@ -24,6 +27,10 @@ type packed struct {
 	versions, stagedVersions []packedVersion
 	ledger, stagedLedger     []LedgerRow
 	changes, stagedChanges   []Change
+	// byAccount has the numbers of each account's rows, among the first so many of ledger and
+	// stagedLedger. It is filled when somebody asks.
+	byAccount map[Account][]uint64
+	indexed   int
 }
 
 type packedVersion struct {
@@ -38,10 +45,46 @@ func (p *packed) keep() {
 }
 
 func (p *packed) drop() {
+	p.dropLedgerAfter(0)
 	clear(p.stagedVersions)
-	clear(p.stagedLedger)
 	clear(p.stagedChanges)
-	p.stagedVersions, p.stagedLedger, p.stagedChanges = p.stagedVersions[:0], p.stagedLedger[:0], p.stagedChanges[:0]
+	p.stagedVersions, p.stagedChanges = p.stagedVersions[:0], p.stagedChanges[:0]
+}
+
+// dropLedgerAfter forgets the staged rows of the ledger but the first count.
+func (p *packed) dropLedgerAfter(count int) {
+	for ; p.indexed > len(p.ledger)+count; p.indexed-- {
+		row := p.ledgerRowAt(p.indexed - 1)
+		for _, account := range [...]Account{row.From, row.To} {
+			at, _ := slices.BinarySearch(p.byAccount[account], row.Number)
+			p.byAccount[account] = p.byAccount[account][:at]
+		}
+	}
+	clear(p.stagedLedger[count:])
+	p.stagedLedger = p.stagedLedger[:count]
+}
+
+// ledgerRowAt returns the row at a place of ledger followed by stagedLedger.
+func (p *packed) ledgerRowAt(at int) *LedgerRow {
+	if at < len(p.ledger) {
+		return &p.ledger[at]
+	}
+	return &p.stagedLedger[at-len(p.ledger)]
+}
+
+// numbersOf returns, in order, the numbers of the rows that the entry has added to an account.
+func (p *packed) numbersOf(account Account) []uint64 {
+	if p.byAccount == nil {
+		p.byAccount = map[Account][]uint64{}
+	}
+	for ; p.indexed < len(p.ledger)+len(p.stagedLedger); p.indexed++ {
+		row := p.ledgerRowAt(p.indexed)
+		p.byAccount[row.From] = append(p.byAccount[row.From], row.Number)
+		if row.To != row.From {
+			p.byAccount[row.To] = append(p.byAccount[row.To], row.Number)
+		}
+	}
+	return p.byAccount[account]
 }
 
 // clear makes it ready for the next entry.
@@ -51,6 +94,7 @@ func (p *packed) clear() {
 	clear(p.ledger)
 	clear(p.changes)
 	p.versions, p.ledger, p.changes = p.versions[:0], p.ledger[:0], p.changes[:0]
+	p.byAccount, p.indexed = nil, 0
 }
 
 // version returns the first version of an object made by the entry.
@@ -68,11 +112,9 @@ func (p *packed) version(roid registry.ROID) *packedVersion {
 // posting returns a row that the entry added to the ledger.
 func (p *packed) posting(number uint64) *LedgerRow {
 	for _, list := range [...][]LedgerRow{p.stagedLedger, p.ledger} {
-		for i := range list {
-			if list[i].Number == number {
-				row := list[i]
-				return &row
-			}
+		at, found := sort.Find(len(list), func(i int) int { return cmp.Compare(number, list[i].Number) })
+		if found {
+			return new(list[at])
 		}
 	}
 	return nil
@@ -274,51 +316,4 @@ func encodePostings(rows []LedgerRow) []byte {
 		message(&f, fieldPackedItem, &own, true, ledgerFields)
 	}
 	return f.out.b
-}
-
-func decodePostings(last uint64, value []byte) []LedgerRow {
-	rows := make([]LedgerRow, 0, countFields(value, fieldPackedItem))
-	var common, row LedgerRow
-	decodeRow("postings of an entry", value, func(d *decoder) {
-		for d.next() {
-			row = common
-			switch d.num {
-			case fieldPackedCommon:
-				row = LedgerRow{}
-			case fieldPackedItem:
-			default:
-				d.unknown()
-			}
-			isCommon := d.num == fieldPackedCommon
-			readField(d, &row, ledgerFields)
-			if isCommon {
-				common = row
-			} else {
-				rows = append(rows, row)
-			}
-		}
-	})
-	for i := range rows {
-		rows[i].Number = last - uint64(len(rows)-1-i)
-	}
-	return rows
-}
-
-// LedgerRow returns the row of the number from among the postings of its entry.
-func (tx *ReadTx) LedgerRow(number uint64) (row *LedgerRow, found bool) {
-	if tx.cache != nil {
-		if row := tx.cache.packed.posting(number); row != nil {
-			return row, true
-		}
-	}
-	tx.scan(tablePostings.key(), tablePostings.key().uint(number), func(rest, value []byte) bool {
-		rows := decodePostings(decodeUint("postings of an entry", rest), value)
-		for i := range rows {
-			if rows[i].Number == number {
-				row, found = &rows[i], true
-			}
-		}
-		return false
-	})
-	return row, found
 }

@@ -10,7 +10,7 @@ func (tx *Tx) Try(part func() error) error {
 	writes := len(s.writes)
 	rows := len(p.stagedLedger)
 	versions := slices.Clone(p.stagedVersions)
-	changes := slices.Clone(p.stagedChanges)
+	changes := len(p.stagedChanges)
 	left := slices.Clone(tx.leftContacts)
 	s.isTrying = true
 	err := part()
@@ -25,13 +25,15 @@ func (tx *Tx) Try(part func() error) error {
 	for _, w := range slices.Backward(replaced) {
 		*s.find([]byte(w.key)) = w
 	}
-	for _, w := range s.writes[writes:] {
+	for _, w := range slices.Backward(s.writes[writes:]) {
 		delete(s.places, w.key)
+		s.keys[w.key[0]].remove(w.key)
 	}
 	s.writes = s.writes[:writes]
 	if writes <= searchedRows {
 		clear(s.places)
 	}
-	p.stagedVersions, p.stagedChanges, p.stagedLedger, tx.leftContacts = versions, changes, p.stagedLedger[:rows], left
+	p.dropLedgerAfter(rows)
+	p.stagedVersions, p.stagedChanges, tx.leftContacts = versions, p.stagedChanges[:changes], left
 	return err
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"testing"
+	"time"
 )
 
 // TestTryForgetsOnlyItsOwnWrites compares random parts of one command with a map, on both sides of searchedRows.
@@ -42,6 +43,9 @@ func TestTryForgetsOnlyItsOwnWrites(t *testing.T) {
 			}
 			if _, hasMore := tx.LedgerRow(rows + 1); hasMore || tx.LedgerLength() != rows || len(tx.Tasks(TaskCase, 1000)) != len(want) {
 				return fmt.Errorf("after part %d, the ledger or a scan has what was forgotten", part)
+			}
+			if posted := tx.AccountRowsSince(RegistrarAccount("house"), time.Time{}); uint64(len(posted)) != rows {
+				return fmt.Errorf("after part %d, the account has %d rows, want %d", part, len(posted), rows)
 			}
 			if part%5 == 0 {
 				tx.Keep()

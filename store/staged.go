@@ -11,6 +11,8 @@ type staged struct {
 	isTrying bool
 	// touched has at least the tables with a write. An import stages a thousand rows at a time.
 	touched tableSet
+	// keys has the keys of the writes by table. It is nil before the first write, and so in a view.
+	keys *[256]sortedKeys
 }
 
 // tableSet has a bit for each table.
@@ -62,6 +64,10 @@ func (s *staged) put(k key, value []byte, w stagedWrite) {
 	w.key = string(k)
 	s.touched.add(table(k[0]))
 	s.writes = append(s.writes, w)
+	if s.keys == nil {
+		s.keys = new([256]sortedKeys)
+	}
+	s.keys[k[0]].add(w.key)
 	switch {
 	case len(s.writes) > searchedRows+1:
 		s.places[w.key] = len(s.writes) - 1
@@ -75,20 +81,27 @@ func (s *staged) put(k key, value []byte, w stagedWrite) {
 	}
 }
 
+// each calls fn for the keys of the writes from lower on and before upper, which are of one table,
+// in no order, until it returns false.
+func (s *staged) each(lower, upper []byte, fn func(string) bool) {
+	if s.changes(table(lower[0])) {
+		s.keys[lower[0]].each(lower, upper, fn)
+	}
+}
+
 // changes says whether there are writes to the table.
-func (s *staged) changes(t table) bool { return s.hasPrefix(key{byte(t)}) }
+func (s *staged) changes(t table) bool { return s.touched.has(t) && len(s.keys[t].keys) > 0 }
 
 // hasPrefix reports whether there is a write to a key that begins with the prefix.
-func (s *staged) hasPrefix(prefix key) bool {
-	if !s.touched.has(table(prefix[0])) {
+func (s *staged) hasPrefix(prefix key) (found bool) {
+	if !s.changes(table(prefix[0])) {
 		return false
 	}
-	for i := range s.writes {
-		if k := s.writes[i].key; k[0] == prefix[0] && len(k) >= len(prefix) && k[:len(prefix)] == string(prefix) {
-			return true
-		}
-	}
-	return false
+	s.each(prefix, prefixEnd(prefix), func(string) bool {
+		found = true
+		return false
+	})
+	return found
 }
 
 // clear forgets the writes and keeps their room, unless they were unusually many.
@@ -99,6 +112,9 @@ func (s *staged) clear() {
 	}
 	if len(s.writes) > searchedRows {
 		clear(s.places)
+	}
+	for i := range s.writes {
+		s.keys[s.writes[i].key[0]].clear()
 	}
 	clear(s.writes)
 	s.writes, s.touched = s.writes[:0], tableSet{}

@@ -48,8 +48,9 @@ type ReadTx struct {
 	// for.
 	rows    *rowCache
 	version uint64
-	// blocks are made when a view first reads the archive.
-	blocks atomic.Pointer[recentBlocks]
+	// blocks and postings are those that were read lately.
+	blocks   keptRanges[string, []storedRow]
+	postings keptRanges[uint64, *postings]
 	// openBlock is nil while a lookup uses it.
 	openBlock atomic.Pointer[openBlock]
 	// passEntry is the result of archivedBefore, once that is known.
@@ -250,17 +251,12 @@ func (tx *ReadTx) unwrittenIn(lower, upper []byte) []string {
 		return nil
 	}
 	var keys []string
-	add := func(k string) {
-		if k[0] == lower[0] && k >= string(lower) && k < string(upper) { // an import has staged hundreds of rows of other tables
-			keys = append(keys, k)
-		}
+	add := func(k string) bool {
+		keys = append(keys, k)
+		return true
 	}
-	for i := range tx.staged.writes {
-		add(tx.staged.writes[i].key)
-	}
-	for _, at := range tx.cache.byTable[lower[0]] {
-		add(tx.cache.rows[at].key)
-	}
+	tx.staged.each(lower, upper, add)
+	tx.cache.keys[lower[0]].each(lower, upper, add)
 	slices.Sort(keys)
 	return slices.Compact(keys)
 }
@@ -337,6 +333,10 @@ func (tx *Tx) Drop() {
 }
 
 func (tx *Tx) endCommand() {
+	if tx.changesPast() {
+		tx.blocks = keptRanges[string, []storedRow]{}
+		tx.postings = keptRanges[uint64, *postings]{}
+	}
 	tx.staged.clear()
 	tx.leftContacts = tx.leftContacts[:0]
 	tx.cache.packed.drop()

@@ -15,9 +15,9 @@ const (
 	// searchedRows is up to how many staged rows or reads of a command are searched one by
 	// one, which for few is faster than a map.
 	searchedRows = 24
-	// maxSeenRows is how many reads of a command are remembered, which those of a publication all are: each of its rows is
-	// read by the rules and again when it is written.
-	maxSeenRows = 4096
+	// maxSeenBytes bounds the reads of a command that are remembered. It has room for those of the
+	// largest bank statement: each row is read by the rules and again when it is written.
+	maxSeenBytes = 32 << 20
 )
 
 // hotRows are rows that nearly every command reads, as of the last commit; nil stands for a
@@ -61,10 +61,12 @@ type txCache struct {
 	pending map[string]int        // key of a kept write → its place in rows
 	rows    []keptRow             // kept writes, in the order in which they came
 	byTable [256][]int            // the same by table
+	keys    [256]sortedKeys       // their keys by table
 	changed []int                 // those that the state hash does not know yet
 	seen    []seenRow             // reads of the current command
 	// seenPlaces is used once there are more than searchedRows of them.
 	seenPlaces map[string]int
+	seenBytes  int
 	// dirtyEntries changes as entries are applied, ahead of the commit: a transaction that is
 	// not committed makes it anew.
 	dirtyEntries dirtyEntries
@@ -126,9 +128,11 @@ func (m *txCache) begin() {
 	for i := range m.rows {
 		t := m.rows[i].key[0]
 		m.byTable[t] = m.byTable[t][:0]
+		m.keys[t].clear()
 	}
 	if len(m.rows) > maxReusedRows {
 		m.pending, m.rows, m.byTable = map[string]int{}, nil, [256][]int{}
+		m.keys = [256]sortedKeys{}
 	}
 	clear(m.pending)
 	clear(m.rows)
@@ -169,7 +173,7 @@ func (m *txCache) getCommitted(k []byte) ([]byte, bool) {
 			clear(m.hot)
 		}
 		m.hot[string(k)] = value // the row as committed; pending shadows it until the commit
-	case len(m.seen) < maxSeenRows:
+	case m.seenBytes < maxSeenBytes:
 		m.addSeen(seenRow{key: string(k), value: value, found: found})
 	}
 	return value, found
@@ -211,6 +215,7 @@ func (m *txCache) findSeen(k []byte) *seenRow {
 
 func (m *txCache) addSeen(row seenRow) {
 	m.seen = append(m.seen, row)
+	m.seenBytes += rowOverheadBytes + len(row.key) + len(row.value)
 	switch {
 	case len(m.seen) > searchedRows+1:
 		m.seenPlaces[row.key] = len(m.seen) - 1
@@ -251,6 +256,7 @@ func (m *txCache) put(w *stagedWrite) {
 		m.pending[w.key] = at
 		m.rows = append(m.rows, row)
 		m.byTable[w.key[0]] = append(m.byTable[w.key[0]], at)
+		m.keys[w.key[0]].add(w.key)
 	}
 	row := &m.rows[at]
 	m.pendingBytes += len(w.value) - len(row.value)
@@ -268,6 +274,10 @@ func (m *txCache) put(w *stagedWrite) {
 
 // endCommand forgets what the command read, so that memory stays small in long batches.
 func (m *txCache) endCommand() {
+	m.seenBytes = 0
+	if len(m.seen) > maxReusedRows {
+		m.seen, m.seenPlaces = nil, map[string]int{}
+	}
 	if len(m.seen) > searchedRows {
 		clear(m.seenPlaces)
 	}

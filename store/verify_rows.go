@@ -1,8 +1,6 @@
 package store
 
 import (
-	"slices"
-
 	"cadastre/registry"
 )
 
@@ -56,15 +54,16 @@ func (tx *ReadTx) EachUnindexedAccount(next func() bool, fn func(Account)) {
 	}
 	tx.scan(tablePostings.key(), nil, func(rest, value []byte) bool {
 		last := decodeUint("postings of an entry", rest)
-		var seen []Account
-		for _, row := range decodePostings(last, value) {
+		seen := map[Account]bool{}
+		newPostings(last, value).after(0, "", func(row *LedgerRow) bool {
 			for _, account := range [...]Account{row.From, row.To} {
-				if isIndexed(account) && !slices.Contains(seen, account) {
-					seen = append(seen, account)
+				if isIndexed(account) && !seen[account] {
+					seen[account] = true
 					add(account, last*last)
 				}
 			}
-		}
+			return true
+		})
 		return next()
 	})
 	tx.scan(tablePostingsByAcc.key(), nil, func(rest, _ []byte) bool {
