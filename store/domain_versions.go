@@ -1,8 +1,10 @@
 package store
 
 import (
+	"cmp"
 	"iter"
 	"slices"
+	"strings"
 	"time"
 
 	"cadastre/registry"
@@ -13,19 +15,39 @@ import (
 // made a little later.
 type Life = iter.Seq2[time.Time, *registry.Domain]
 
+// maxSortedLives bounds the domains that wait for their histories to be read, to some ten megabytes.
+const maxSortedLives = 1 << 17
+
 // EachDomainVersions calls fn with the Life of every domain of the TLD that existed at the instant
-// of p or at any time since, until fn returns false. A Life leaves out versions that have no
-// bearing on the time from that instant on. An empty tld stands for all TLDs.
+// of p or at any time since, in no order, until fn returns false. A Life leaves out versions that
+// have no bearing on the time from that instant on. An empty tld stands for all TLDs.
 func (p *Past) EachDomainVersions(tld registry.DomainName, fn func(Life) bool) {
+	type unread struct {
+		roid registry.ROID
+		name registry.DomainName
+	}
+	// Histories are read in the order in which they are stored. In that of the names, each would
+	// cost a block of the archive.
+	var waiting []unread
+	readWaiting := func() bool {
+		slices.SortFunc(waiting, func(a, b unread) int { return cmp.Compare(a.roid, b.roid) })
+		isStopped := slices.ContainsFunc(waiting, func(d unread) bool { return !fn(p.lifeOf(d.roid, d.name)) })
+		waiting = waiting[:0]
+		return !isStopped
+	}
+	wait := func(roid registry.ROID, name registry.DomainName) bool {
+		// The texts of a domain are parts of its row, which is not to be kept.
+		waiting = append(waiting, unread{registry.ROID(strings.Clone(string(roid))), registry.DomainName(strings.Clone(string(name)))})
+		return len(waiting) < maxSortedLives || readWaiting()
+	}
 	more := true
 	p.tx.EachDomain(func(d *registry.Domain) bool {
-		if tld != "" && d.TLD != tld {
-			return true
-		}
-		if p.isOnlyVersion(d) {
-			more = fn(func(yield func(time.Time, *registry.Domain) bool) { yield(time.Time{}, d) })
-		} else {
-			more = fn(p.domainVersions(d.ROID))
+		switch {
+		case tld != "" && d.TLD != tld:
+		case p.isSettled(d) && p.isUnchanged(d.ROID):
+			more = fn(onlyVersion(d))
+		default:
+			more = wait(d.ROID, d.Name)
 		}
 		return more
 	})
@@ -34,16 +56,29 @@ func (p *Past) EachDomainVersions(tld registry.DomainName, fn func(Life) bool) {
 			return
 		}
 		if tld == "" || name.Parent() == tld {
-			more = fn(p.domainVersions(roid))
+			more = wait(roid, name)
 		}
+	}
+	if more {
+		readWaiting()
 	}
 }
 
-func (p *Past) domainVersions(roid registry.ROID) Life {
+func onlyVersion(d *registry.Domain) Life {
+	return func(yield func(time.Time, *registry.Domain) bool) { yield(time.Time{}, d) }
+}
+
+func (p *Past) lifeOf(roid registry.ROID, name registry.DomainName) Life {
+	from, hasChanged := p.lastSettled(roid)
+	if index, _, isPlace := placeOf(roid); !hasChanged && isPlace && index <= p.sure { // first versions are slow to find
+		if d, found := p.tx.Domain(name); found && d.ROID == roid {
+			return onlyVersion(d)
+		}
+	}
 	return func(yield func(time.Time, *registry.Domain) bool) {
 		var since time.Time
 		var d *registry.Domain
-		p.tx.versionsFrom(roid, p.lastSettled(roid), func(v *Version) bool {
+		p.tx.versionsFrom(roid, from, func(v *Version) bool {
 			at := v.At
 			if d != nil && p.isLate(d, at) {
 				at = d.FirstDueAt()
@@ -60,15 +95,6 @@ func (p *Past) domainVersions(roid registry.ROID) Life {
 	}
 }
 
-// isOnlyVersion reports whether the life of a domain needs no version but the present one.
-func (p *Past) isOnlyVersion(d *registry.Domain) bool {
-	if p.isSettled(d) && p.isUnchanged(d.ROID) {
-		return true
-	}
-	v, isPresent := p.version(d.ROID)
-	return v == nil && isPresent // it never changed, and first versions are slow to find
-}
-
 // isSettled reports whether a domain is not being deleted, and its grace periods all end before the
 // instant.
 func (p *Past) isSettled(d *registry.Domain) bool {
@@ -76,14 +102,16 @@ func (p *Past) isSettled(d *registry.Domain) bool {
 }
 
 // lastSettled returns the place of a domain's latest settled version from before the instant. It is
-// zero if no version but the first can be such a version.
-func (p *Past) lastSettled(roid registry.ROID) (at registry.LogPlace) {
+// zero if no version but the first can be such a version. hasChanged is false if the domain has no
+// version but one that is kept with its entry.
+func (p *Past) lastSettled(roid registry.ROID) (at registry.LogPlace, hasChanged bool) {
 	p.tx.HistoryBack(roid, func(v *Version) bool {
+		hasChanged = true
 		if v.Deleted || !v.At.Before(p.before) || !p.isSettled(v.Domain()) {
 			return true
 		}
 		at = v.Place()
 		return false
 	})
-	return at
+	return at, hasChanged
 }
