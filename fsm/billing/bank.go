@@ -160,7 +160,7 @@ type bankImport struct {
 	// isReturned has what the new returns of the file take back.
 	isReturned map[returned]bool
 	// before has the new payments of the statements that are done.
-	before []*store.BankPayment
+	before paymentsByRequest
 	// current has the new payments of the statement that is being matched, and statement is its number.
 	current   []*store.BankPayment
 	statement uint32
@@ -301,15 +301,17 @@ func (im *bankImport) adjust(p *store.BankPayment, given *fsmpb.BankPayment) {
 // All new payments that look alike have to wait, since nothing tells which of them is the copy.
 func (im *bankImport) hasTwin(p *store.BankPayment, statement uint32) bool {
 	if statement != im.statement {
-		im.before = append(im.before, im.current...)
+		im.before.add(im.current...)
 		im.current = nil
 		im.statement = statement
 	}
 	isAlike := func(other *store.BankPayment) bool { return im.twins.areAlike(p, other) }
-	hasStoredTwin := slices.ContainsFunc(im.twins.near(p), func(other *store.BankPayment) bool {
+	isStoredTwin := func(other *store.BankPayment) bool {
 		return isAlike(other) && !im.isListed[listing{statement, other.Number}]
-	})
-	return hasStoredTwin || slices.ContainsFunc(im.before, isAlike)
+	}
+	stored := im.twins.around(p)
+	hasStoredTwin := stored.sameDay.hasTwinOf(p, isStoredTwin) || slices.ContainsFunc(stored.others[p.PaidFor()], isStoredTwin)
+	return hasStoredTwin || im.before.hasTwinOf(p, isAlike)
 }
 
 // mayHaveQuoted reports whether a payment that was stored without a full id may have quoted the payer id.

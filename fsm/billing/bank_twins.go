@@ -33,9 +33,34 @@ type Twins struct {
 
 // nearPayments are the imported payments around one day.
 type nearPayments struct {
-	sameDay []*store.BankPayment
+	sameDay paymentsByRequest
 	// others has the payments of the other days within handDays, by their payers.
 	others map[registry.RegistrarID][]*store.BankPayment
+}
+
+// paymentsByRequest spares a payment the comparison with those that quote other requests, which are
+// never alike. Most payments of a large statement quote one.
+type paymentsByRequest struct {
+	all []*store.BankPayment
+	of  map[string][]*store.BankPayment
+}
+
+func (b *paymentsByRequest) add(payments ...*store.BankPayment) {
+	if b.of == nil {
+		b.of = map[string][]*store.BankPayment{}
+	}
+	for _, p := range payments {
+		b.all = append(b.all, p)
+		b.of[p.Request] = append(b.of[p.Request], p)
+	}
+}
+
+// hasTwinOf reports whether isTwin is true for one of the payments that may be like p.
+func (b *paymentsByRequest) hasTwinOf(p *store.BankPayment, isTwin func(*store.BankPayment) bool) bool {
+	if p.Request == "" {
+		return slices.ContainsFunc(b.all, isTwin)
+	}
+	return slices.ContainsFunc(b.of[p.Request], isTwin) || slices.ContainsFunc(b.of[""], isTwin)
 }
 
 // bankDay is the key under which Twins keeps the payments that it has read.
@@ -57,13 +82,19 @@ func NewTwins(tx *store.ReadTx) *Twins {
 
 // near returns the imported payments in p's currency that are of p's day, or of p's payer and within handDays.
 func (t *Twins) near(p *store.BankPayment) []*store.BankPayment {
+	found := t.around(p)
+	return append(slices.Clip(found.sameDay.all), found.others[p.PaidFor()]...)
+}
+
+// around is readNear, but reads only once for each day.
+func (t *Twins) around(p *store.BankPayment) *nearPayments {
 	day := bankDay{currency: p.Currency, day: p.Day.Unix(), writtenDay: p.WrittenDay.Unix()}
 	found := t.days[day]
 	if found == nil {
 		found = t.readNear(p)
 		t.days[day] = found
 	}
-	return append(slices.Clip(found.sameDay), found.others[p.PaidFor()]...)
+	return found
 }
 
 // readNear reads the imported payments in p's currency that are within handDays of p's day.
@@ -76,7 +107,7 @@ func (t *Twins) readNear(p *store.BankPayment) *nearPayments {
 			}
 			payer := other.PaidFor()
 			if shareDay(p, other) {
-				found.sameDay = append(found.sameDay, other)
+				found.sameDay.add(other)
 			} else if t.hasFiveDays && payer != "" {
 				found.others[payer] = append(found.others[payer], other)
 			}
