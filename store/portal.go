@@ -175,6 +175,16 @@ func (tx *ReadTx) PortalRequestsOf(address registry.AddressKey) (all []*registry
 	return all
 }
 
+// EachPortalRequestAddress calls fn with the address of each request that PortalRequestsOf can return.
+func (tx *ReadTx) EachPortalRequestAddress(fn func(registry.AddressKey)) {
+	tx.scan(portalIndex(requestsByAddress), nil, func(rest, _ []byte) bool {
+		var address registry.AddressKey
+		copy(address[:], rest)
+		fn(address)
+		return true
+	})
+}
+
 // HandoverOf returns the offer of a name to a new holder, nil if there is none.
 func (tx *ReadTx) HandoverOf(name registry.DomainName) (offer *registry.PortalRequest) {
 	tx.eachPortalRequest(portalIndex(requestsByName).str(string(name)), func(r *registry.PortalRequest) bool {

@@ -313,6 +313,11 @@ func ReservedCredit(tx *store.ReadTx, p *registry.PaymentRequest) money.Amount {
 	return tx.MoneyOf(p).Credit.AtLeastZero().Minus(spendingFor(tx, p).left)
 }
 
+// HasItemForSale reports whether the Standing of a request has items. It does not read the customer's account.
+func HasItemForSale(tx *store.ReadTx, p *registry.PaymentRequest) bool {
+	return slices.ContainsFunc(p.Items, func(item registry.PaymentItem) bool { return isForSale(tx, p, &item) })
+}
+
 // isForSale reports whether an item is open, and its name is still as it was when the request was made.
 func isForSale(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.PaymentItem) bool {
 	house, hasHouse := tx.HouseRegistrar()

@@ -74,10 +74,11 @@ func (v *View) PaymentRequests(f RequestFilter) (iter.Seq2[string, *registry.Pay
 				return true
 			case list != store.OpenRequests || isDebt:
 				return yield(cursor, p)
+			case f.Show != RequestsOverdue:
+				return !house.HasItemForSale(v.tx, p) || yield(cursor, p)
 			}
 			s := house.StandingOf(v.tx, p)
-			isLeftOut := len(s.Items) == 0 || (f.Show == RequestsOverdue && (s.IsCovered() || !slices.ContainsFunc(s.Items, hasExpired)))
-			return isLeftOut || yield(cursor, p)
+			return s.IsCovered() || !slices.ContainsFunc(s.Items, hasExpired) || yield(cursor, p)
 		})
 	}, nil
 }

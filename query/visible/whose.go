@@ -214,12 +214,33 @@ func (v *View) EqualCustomers(limit int) (map[uint64]uint64, error) {
 	if !v.seesAllTLDs() {
 		return older, nil
 	}
-	isCompared := map[string]bool{} // a customer may have thousands of equal contacts
+	// Comparing costs two scans, so it is spared the many who are alone at their address.
+	type linked struct {
+		store.CustomerLink
+		address registry.AddressKey
+	}
+	var links []linked
+	usersOf := map[registry.AddressKey]int{}
 	v.tx.EachCustomerLink(func(link store.CustomerLink) bool {
 		contact, _ := v.tx.Contact(link.Contact) // a link is removed with its contact, so the contact exists
+		address := v.tx.AddressKey(contact)
+		links = append(links, linked{link, address})
+		usersOf[address]++
+		return v.viewer.ctx.Err() == nil
+	})
+	v.tx.EachPortalRequestAddress(func(address registry.AddressKey) { usersOf[address]++ })
+	isCompared := map[string]bool{} // a customer may have thousands of equal contacts
+	for _, link := range links {
+		if len(older) >= limit || v.viewer.ctx.Err() != nil {
+			break
+		}
+		if usersOf[link.address] == 1 {
+			continue
+		}
+		contact, _ := v.tx.Contact(link.Contact)
 		key := fmt.Sprint(link.Customer, contact.MailAddress(), contact.HasUnconfirmedEmail, contact.Postal)
 		if isCompared[key] {
-			return true
+			continue
 		}
 		isCompared[key] = true
 		for equal := range house.EqualCustomers(v.tx, contact) {
@@ -227,7 +248,6 @@ func (v *View) EqualCustomers(limit int) (map[uint64]uint64, error) {
 				older[link.Customer] = equal
 			}
 		}
-		return len(older) < limit && v.viewer.ctx.Err() == nil
-	})
+	}
 	return older, v.viewer.ctx.Err()
 }
