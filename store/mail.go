@@ -66,6 +66,11 @@ func (tx *ReadTx) Notice(to registry.Recipient, kind, name string) (*registry.No
 	return decodeNotice(k[1:], value), true
 }
 
+// WalkNotices calls fn for all notices, by recipient, until it returns false.
+func (tx *ReadTx) WalkNotices(fn func(*registry.Notice) bool) {
+	tx.scan(tableNotice.key(), nil, func(rest, value []byte) bool { return fn(decodeNotice(rest, value)) })
+}
+
 // EachNoticeOf calls fn for the notices of a recipient, by kind and key, until it returns false.
 func (tx *ReadTx) EachNoticeOf(to registry.Recipient, fn func(*registry.Notice) bool) {
 	prefix := tableNotice.key().str(string(to))

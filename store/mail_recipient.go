@@ -1,6 +1,11 @@
 package store
 
-import "cadastre/registry"
+import (
+	"cmp"
+	"slices"
+
+	"cadastre/registry"
+)
 
 // A notice about an event holds no address. It points into the history of its contact, which no
 // registrar can change, and from which erasures and retention remove the address.
@@ -30,6 +35,26 @@ func (tx *ReadTx) AddresseeOf(n *registry.Notice) (*registry.Contact, bool) {
 		return nil, false
 	}
 	return v.Contact(), true
+}
+
+// WithoutAddressee sorts notices that have an event, and returns those for which AddresseeOf finds
+// nobody. It reads the history in its order, and each version once.
+func (tx *ReadTx) WithoutAddressee(notices []*registry.Notice) (lacking []*registry.Notice) {
+	slices.SortStableFunc(notices, func(a, b *registry.Notice) int {
+		return cmp.Or(cmp.Compare(a.Event.Contact, b.Event.Contact), cmp.Compare(b.Event.Place.Index, a.Event.Place.Index),
+			cmp.Compare(b.Event.Place.InEntry, a.Event.Place.InEntry))
+	})
+	var v *Version
+	for i, n := range notices {
+		hasSameVersion := v != nil && notices[i-1].Event.Contact == n.Event.Contact && v.Place().Precedes(n.Event.Place)
+		if !hasSameVersion {
+			v = tx.addresseeVersion(n.Event)
+		}
+		if v == nil || v.Deleted {
+			lacking = append(lacking, n)
+		}
+	}
+	return lacking
 }
 
 // forgetErasedNotices deletes the notices whose address the job is about to take out of the versions.

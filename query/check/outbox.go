@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // ownedObject names something that belongs to a registrar or, without one, to the staff.
@@ -56,34 +55,48 @@ func (o *objectCheck) apiTokens() {
 // mail checks that notices and settings have their recipients. The notices of a member of staff who
 // was removed stay until they are old.
 func (o *objectCheck) mail() {
-	for _, queue := range store.NoticeQueues() {
-		o.tx.EachNotice(queue, func(n *registry.Notice) bool {
-			switch kind, id := n.Recipient.Parts(); kind {
-			case registry.ToContact:
-				if n.Event == nil {
-					o.requireContact("a notice of the kind "+n.Kind, "recipient", registry.ContactID(id))
-				} else if _, found := o.tx.AddresseeOf(n); !found {
-					o.problem(MissingReference, "a notice of the kind "+n.Kind, "the history lacks its recipient %s", n.Event.Contact)
-				}
-			case registry.ToAddress:
-				if _, found := o.tx.AddressBehind(n.Recipient); !found {
-					o.problem(MissingReference, "a notice of the kind "+n.Kind, "no contact or application has its address")
-				}
-			case registry.ToRequest:
-				if _, found := o.tx.PortalRequest(id); !found {
-					o.problem(MissingReference, "a notice of the kind "+n.Kind, "its request %s does not exist", id)
-				}
-			case registry.ToRegistrar:
-				o.requireRegistrar("a notice of the kind "+n.Kind, registry.RegistrarID(id))
+	var ofEvents []*registry.Notice
+	o.tx.WalkNotices(func(n *registry.Notice) bool {
+		switch kind, id := n.Recipient.Parts(); kind {
+		case registry.ToContact:
+			if n.Event == nil {
+				o.requireContact("a notice of the kind "+n.Kind, "recipient", registry.ContactID(id))
+			} else {
+				ofEvents = append(ofEvents, n)
 			}
-			return o.next()
-		})
-	}
+		case registry.ToAddress:
+			if _, found := o.tx.AddressBehind(n.Recipient); !found {
+				o.problem(MissingReference, "a notice of the kind "+n.Kind, "no contact or application has its address")
+			}
+		case registry.ToRequest:
+			if _, found := o.tx.PortalRequest(id); !found {
+				o.problem(MissingReference, "a notice of the kind "+n.Kind, "its request %s does not exist", id)
+			}
+		case registry.ToRegistrar:
+			o.requireRegistrar("a notice of the kind "+n.Kind, registry.RegistrarID(id))
+		}
+		if len(ofEvents) == maxHeldNotices {
+			o.addressees(ofEvents)
+			ofEvents = nil
+		}
+		return o.next()
+	})
+	o.addressees(ofEvents)
 	for _, settings := range o.tx.AllMailSettings() {
 		if kind, id := settings.Recipient.Parts(); kind == registry.ToRegistrar {
 			o.requireRegistrar("mail settings", registry.RegistrarID(id))
 		} else if _, found := o.tx.Person("", id); !found {
 			o.problem(MissingReference, "mail settings", "they are for a member of staff who does not exist")
 		}
+	}
+}
+
+// maxHeldNotices bounds the notices whose addressees are looked up together, to some twenty megabytes.
+const maxHeldNotices = 1 << 15
+
+// addressees checks that the history has the recipients of notices about events.
+func (o *objectCheck) addressees(notices []*registry.Notice) {
+	for _, n := range o.tx.WithoutAddressee(notices) {
+		o.problem(MissingReference, "a notice of the kind "+n.Kind, "the history lacks its recipient %s", n.Event.Contact)
 	}
 }

@@ -66,3 +66,28 @@ func TestWrongCountOfNoticesIsFound(t *testing.T) {
 	}
 	t.Errorf("got %v", w.problems())
 }
+
+// A notice about an event needs its contact only as of that event.
+func TestNoticeWithoutAddresseeIsFound(t *testing.T) {
+	w := newSoundWorld(t)
+	w.do("reg-a", "contact_create", contactJSON, "leaves")
+	var roid registry.ROID
+	w.View(func(tx *store.ReadTx) {
+		c, _ := tx.Contact("leaves")
+		roid = c.ROID
+	})
+	w.do("reg-a", "contact_delete", `{"id": "leaves"}`)
+	deletion := w.Index()
+	w.write(func(tx *store.Tx) {
+		for kind, event := range map[string]registry.NoticeEvent{
+			"sound":   {Contact: roid, Place: registry.LogPlace{Index: deletion}},
+			"late":    {Contact: roid, Place: registry.LogPlace{Index: deletion + 1}},
+			"later":   {Contact: roid, Place: registry.LogPlace{Index: deletion + 2}},
+			"unknown": {Contact: roid + "X", Place: registry.LogPlace{Index: deletion}},
+		} {
+			tx.PutNotice(&registry.Notice{Recipient: "contact:leaves", Kind: kind, State: registry.NoticeWaiting, QueuedAt: w.Now, At: w.Now, Event: &event})
+		}
+	})
+	const prefix = "missing-reference: a notice of the kind "
+	w.expect(prefix+"late", prefix+"later", prefix+"unknown")
+}
