@@ -18,6 +18,9 @@ const (
 	// maxRecordedContacts bounds the records that one page or call writes to the disclosure log,
 	// and so the time that it waits. Beyond that, a single record for all contacts covers the rest.
 	maxRecordedContacts = 20
+	// maxComparedTexts bounds the texts that one download compares with contacts, to about a second of
+	// work. Here too a single record for all contacts covers the rest.
+	maxComparedTexts = 10_000
 	// maxNamesOfCase bounds the names of a case whose contacts are compared with its texts.
 	maxNamesOfCase = 20
 	// maxVersionsOfName bounds the latest versions of a domain or contact that a text is compared with.
@@ -32,8 +35,8 @@ type Texts struct {
 	reader *Reader
 	// onRecord has the keys of the contacts for which the reader has a recent record, "" standing
 	// for all. It is nil until it is needed.
-	onRecord map[string]bool
-	written  int
+	onRecord          map[string]bool
+	written, compared int
 	// HasFailed is set once a record has failed, or by a caller who knows that it would.
 	HasFailed bool
 }
@@ -50,6 +53,9 @@ func (r *Reader) Texts(ctx context.Context) *Texts {
 // and kind is 0 where it is not known.
 func (t *Texts) Show(tx *store.ReadTx, kind registry.ObjectKind, subject, text string) string {
 	if t == nil || text == "" || subject == "" || text == registry.ErasedText {
+		return text
+	}
+	if t.compared++; t.recent(tx)[""] || (t.compared > maxComparedTexts && t.record(tx, "")) {
 		return text
 	}
 	for _, id := range contactsOfText(tx, kind, subject, text) {
@@ -101,7 +107,7 @@ func (t *Texts) record(tx *store.ReadTx, id registry.ContactID) bool {
 		return true
 	}
 	kind := registry.KindContact
-	if t.written++; t.written > maxRecordedContacts {
+	if t.written++; t.written > maxRecordedContacts || id == "" {
 		kind = 0
 		id = ""
 	}
