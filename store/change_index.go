@@ -303,7 +303,8 @@ func (x *changeIndex) follow(tx *ReadTx, budget *int) {
 		isEnded = x.mayGoOn(*budget)
 		return isEnded
 	})
-	if applied, _ := tx.Applied(); isEnded {
+	if isEnded {
+		applied, _ := tx.Applied()
 		x.before = applied + 1
 	}
 }
