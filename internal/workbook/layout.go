@@ -65,7 +65,7 @@ func (p parts) readLayout(ctx context.Context, sheetPath string) (*layout, error
 		return nil, err
 	}
 	r := &layoutReader{texts: texts, styles: styles, isUncalculated: isTrue(book.Calculation.IsDue)}
-	err = p.eachToken(ctx, sheetPath, r.take)
+	err = p.eachToken(ctx, sheetPath, sheetLimit(), r.take)
 	if err != nil {
 		return nil, err
 	}

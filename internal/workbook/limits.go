@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"slices"
 )
@@ -24,23 +25,67 @@ const (
 	// maxWholePartBytes bounds a part that is read into memory: the styles, the list of sheets and
 	// the relations. The 65,000 styles that Excel allows fit.
 	maxWholePartBytes = 32 << 20
+	// maxWholePartElements bounds such a part too, since even an empty element takes memory.
+	maxWholePartElements = 1_000_000
+	// maxTextsBytes and maxTextsElements bound the texts that cells share. A plain text has two
+	// elements, so a full sheet may have four texts in each row that no other cell has.
+	maxTextsBytes    = 256 << 20
+	maxTextsElements = 8_000_000
+	// maxDirectoryBytes bounds the archive's list of its files. About 100,000 pictures fit.
+	maxDirectoryBytes = 8 << 20
 )
+
+// partLimit bounds a part. Its size is known beforehand, so a part far beyond it is refused at once.
+type partLimit struct {
+	bytes    uint64
+	elements int
+}
+
+// sheetLimit adds nothing to the limits of the workbook, since a sheet is read one row at a time.
+func sheetLimit() partLimit { return partLimit{maxUnpackedBytes, maxUnpackedBytes} }
+
+// directoryReader fails once more than room bytes were read.
+type directoryReader struct {
+	file *os.File
+	room int64
+}
+
+// ReadAt implements io.ReaderAt.
+func (d *directoryReader) ReadAt(p []byte, offset int64) (int, error) {
+	if d.room -= int64(len(p)); d.room < 0 {
+		return 0, limitError{fmt.Errorf("the workbook's list of its parts has more than %d MiB, which is the limit: save the sheet as CSV", maxDirectoryBytes>>20)}
+	}
+	return d.file.ReadAt(p, offset)
+}
+
+// readDirectory opens an archive within maxDirectoryBytes.
+func readDirectory(file *os.File) (*zip.Reader, error) {
+	info, err := file.Stat()
+	if err != nil {
+		return nil, err
+	}
+	content := &directoryReader{file: file, room: maxDirectoryBytes}
+	archive, err := zip.NewReader(content, info.Size())
+	content.room = math.MaxInt64 // the parts have limits of their own
+	return archive, err
+}
 
 // limitError is a refusal because of a limit, which is no damage.
 type limitError struct{ error }
 
-// boundedTokens reads XML within maxCellBytes and maxDepth.
+// boundedTokens reads XML within maxCellBytes, maxDepth and a number of elements.
 type boundedTokens struct {
 	name    string
 	from    *bufio.Reader
 	decoder *xml.Decoder
 	// bytes were read since the last token outside a cell. cellDepth is that of the open cell, or 0.
 	bytes, depth, cellDepth int
+	elements, maxElements   int
 }
 
 // newDecoder returns one for the part of that name.
-func newDecoder(name string, content io.Reader) *xml.Decoder {
-	b := &boundedTokens{name: name, from: bufio.NewReader(content)}
+func newDecoder(name string, content io.Reader, maxElements int) *xml.Decoder {
+	b := &boundedTokens{name: name, from: bufio.NewReader(content), maxElements: maxElements}
 	b.decoder = xml.NewDecoder(b)
 	return xml.NewTokenDecoder(b)
 }
@@ -66,6 +111,9 @@ func (b *boundedTokens) Token() (xml.Token, error) {
 	case xml.StartElement:
 		if b.depth++; b.depth > maxDepth {
 			return nil, limitError{fmt.Errorf("%.80s is nested more than %d deep, which is the limit: save the sheet as CSV", b.name, maxDepth)}
+		}
+		if b.elements++; b.elements > b.maxElements {
+			return nil, limitError{fmt.Errorf("%.80s has more than %d elements, which is the limit: save the sheet as CSV", b.name, b.maxElements)}
 		}
 		if b.cellDepth == 0 && (token.Name.Local == "c" || token.Name.Local == "si") {
 			b.cellDepth = b.depth

@@ -34,24 +34,25 @@ func (p parts) find(name string) *zip.File {
 	return nil
 }
 
-func (p parts) open(name string) (io.ReadCloser, error) {
+func (p parts) open(name string, limit partLimit) (io.ReadCloser, error) {
 	part := p.find(name)
 	if part == nil {
 		return nil, fmt.Errorf("it lacks %s", name)
+	}
+	if part.UncompressedSize64 > limit.bytes {
+		return nil, limitError{fmt.Errorf("%.80s unpacks to more than %d MiB, which is the limit: save the sheet as CSV", name, limit.bytes>>20)}
 	}
 	return part.Open()
 }
 
 func (p parts) decode(name string, into any) error {
-	if part := p.find(name); part != nil && part.UncompressedSize64 > maxWholePartBytes {
-		return fmt.Errorf("%.80s unpacks to more than %d MiB, which is the limit: save the sheet as CSV", name, maxWholePartBytes>>20)
-	}
-	content, err := p.open(name)
+	limit := partLimit{maxWholePartBytes, maxWholePartElements}
+	content, err := p.open(name, limit)
 	if err != nil {
 		return damaged(err)
 	}
 	defer func() { _ = content.Close() }() // only read
-	err = newDecoder(name, content).Decode(into)
+	err = newDecoder(name, content, limit.elements).Decode(into)
 	if err != nil {
 		return damaged(err)
 	}
@@ -62,13 +63,13 @@ func (p parts) decode(name string, into any) error {
 var errEnough = errors.New("enough was read")
 
 // eachToken calls fn for the tokens of a part. Unlike Excelize, it fails where the XML is broken.
-func (p parts) eachToken(ctx context.Context, name string, fn func(xml.Token) error) error {
-	content, err := p.open(name)
+func (p parts) eachToken(ctx context.Context, name string, limit partLimit, fn func(xml.Token) error) error {
+	content, err := p.open(name, limit)
 	if err != nil {
 		return damaged(err)
 	}
 	defer func() { _ = content.Close() }() // only read
-	decoder := newDecoder(name, content)
+	decoder := newDecoder(name, content, limit.elements)
 	for ctx.Err() == nil {
 		token, err := decoder.Token()
 		if errors.Is(err, io.EOF) {
@@ -170,7 +171,7 @@ func (p parts) relations(of string) ([]relation, error) {
 // hasValues reports whether a sheet has more than empty cells with formats.
 func (p parts) hasValues(ctx context.Context, sheetPath string) (bool, error) {
 	isFilled := false
-	err := p.eachToken(ctx, sheetPath, func(token xml.Token) error {
+	err := p.eachToken(ctx, sheetPath, sheetLimit(), func(token xml.Token) error {
 		start, isStart := token.(xml.StartElement)
 		isFilled = isStart && (start.Name.Local == "v" || start.Name.Local == "is" || start.Name.Local == "f")
 		if isFilled {

@@ -135,7 +135,7 @@ func (p parts) readTexts(ctx context.Context) (*sharedTexts, error) {
 		return texts, nil
 	}
 	var current textReader
-	err := p.eachToken(ctx, textsPath, func(token xml.Token) error {
+	err := p.eachToken(ctx, textsPath, partLimit{maxTextsBytes, maxTextsElements}, func(token xml.Token) error {
 		current.take(token)
 		end, isEnd := token.(xml.EndElement)
 		if !isEnd || end.Name.Local != "si" {

@@ -76,16 +76,20 @@ func beginsWith(path, signature string) bool {
 // Open returns the sheet of that name, or with an empty name the only one that has values.
 // Temporary files stay in tempDir until the sheet is closed.
 func Open(ctx context.Context, path, name, tempDir string) (*Sheet, error) {
-	archive, err := zip.OpenReader(path)
-	if err != nil {
-		return nil, damaged(err)
-	}
-	defer func() { _ = archive.Close() }() // only read
-	err = checkSize(&archive.Reader)
+	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
-	book := parts{&archive.Reader}
+	defer func() { _ = file.Close() }() // only read
+	archive, err := readDirectory(file)
+	if err != nil {
+		return nil, damaged(err)
+	}
+	err = checkSize(archive)
+	if err != nil {
+		return nil, err
+	}
+	book := parts{archive}
 	chosen, err := book.chooseSheet(ctx, name)
 	if err != nil {
 		return nil, err

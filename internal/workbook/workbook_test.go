@@ -262,6 +262,28 @@ func TestPicturesAreNotUnpackedAndStylesAreLimited(t *testing.T) {
 	}
 }
 
+func TestSharedTextsElementsAndPartsAreLimited(t *testing.T) {
+	wantLimit := func(path, want string) {
+		t.Helper()
+		_, err := read(t, path, "")
+		if !strings.Contains(fmt.Sprint(err), want) || strings.Contains(fmt.Sprint(err), "damaged") {
+			t.Errorf("%v, want %q", err, want)
+		}
+	}
+	parts := book(oneRow(text("A1", "a")))
+	var pictures []*zip.FileHeader
+	for i := range 140 { // long names fill the list with few parts
+		pictures = append(pictures, &zip.FileHeader{Name: fmt.Sprintf("%060000d", i)})
+	}
+	wantLimit(save(t, parts, pictures...), "list of its parts has more than 8 MiB")
+
+	parts["xl/styles.xml"] = "<styleSheet>" + strings.Repeat("<a/>", 1_000_000) + "</styleSheet>"
+	wantLimit(save(t, parts), "xl/styles.xml has more than 1000000 elements")
+
+	delete(parts, "xl/sharedStrings.xml")
+	wantLimit(save(t, parts, &zip.FileHeader{Name: "xl/sharedStrings.xml", UncompressedSize64: 257 << 20}), "unpacks to more than 256 MiB")
+}
+
 // U+20BB7 is D842 DFB7 in UTF-16.
 func TestACharacterMayBeTwoEscapes(t *testing.T) {
 	const escaped = "_xD842__xdfb7_田"
