@@ -85,9 +85,9 @@ func (t *bankTable) readSample(content []byte, last visible.BankLayout) {
 
 func (t *bankTable) advice() string {
 	if t.isKnown {
-		return "Enter the balances of this statement. The other entries are those of the last import."
+		return "Enter the balances of this statement, unless they are rows of the file. The other entries are those of the last import."
 	}
-	return "Enter the balances of this statement, and check which column has what. The next import remembers your choices."
+	return "Enter the balances of this statement, unless they are rows of the file. Check which column has what. The next import remembers your choices."
 }
 
 // awaitsEntries reports whether the form has yet to ask about the file.
@@ -102,9 +102,9 @@ func (t *bankTable) fields() []field {
 	}
 	return slices.Concat([]field{
 		{Name: "table", Kind: fieldHidden},
-		{Name: "opening", Label: "Opening balance", Hint: "From the bank's statement. The two balances show that no row is missing."},
+		{Name: "opening", Label: "Opening balance", Hint: "The two balances show that no row is missing."},
 		{Name: "closing", Label: "Closing balance"},
-		{Name: "closing-day", Label: "Day of the closing balance", Kind: fieldDay, Hint: "Empty means the day of the last row."},
+		{Name: "closing-day", Label: "Day of the closing balance", Kind: fieldDay, Hint: "Empty means the day of the last payment."},
 		{Name: "unchecked", Label: "Without balances", Kind: fieldTicks, Options: []option{{"yes", "Accept the file unchecked"}}},
 	}, t.columnFields(), []field{
 		{Name: "currency", Label: "Currency", Hint: "If no column has it."},

@@ -46,7 +46,7 @@ func (t *table) hasBothEnds() bool { return t.ends[0].hasBalance && t.ends[1].ha
 // top and at the bottom, either of which may be nil. The order of the days says which is which. If
 // the sum did, it would also fit a table whose credits are taken for debits.
 func (f *File) findEnds(t *table, rows [2]*row) error {
-	if n := len(f.payments); n > 0 && f.payments[0].day.After(f.payments[n-1].day) {
+	if f.isLatestFirst(t, rows) {
 		slices.Reverse(rows[:])
 	}
 	for i, text := range []string{t.options.Opening, t.options.Closing} {
@@ -80,6 +80,19 @@ func (f *File) findEnds(t *table, rows [2]*row) error {
 		f.note("Line %d is a balance, and no payment.", end.line)
 	}
 	return nil
+}
+
+// isLatestFirst goes by the days of the payments, and if those do not differ, by those of the balances.
+func (f *File) isLatestFirst(t *table, rows [2]*row) bool {
+	if n := len(f.payments); n > 0 && !f.payments[0].day.Equal(f.payments[n-1].day) {
+		return f.payments[0].day.After(f.payments[n-1].day)
+	}
+	if slices.Contains(rows[:], nil) {
+		return false
+	}
+	top, topErr := parseDay(t.value(rows[0].cells, "date"), t.options.DateOrder)
+	bottom, bottomErr := parseDay(t.value(rows[1].cells, "date"), t.options.DateOrder)
+	return topErr == nil && bottomErr == nil && top.After(bottom)
 }
 
 // typedBalance reads a balance that a person typed, perhaps with another decimal mark than the bank's.

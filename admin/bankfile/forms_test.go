@@ -196,6 +196,7 @@ func TestTheFirstAndLastRowsMayBeBalances(t *testing.T) {
 	const (
 		read    = "2027-01-04 500 0"
 		head    = "date;text;debit;credit\n"
+		running = "date;text;amount;balance\n"
 		payment = "2027-01-04;x;;5\n"
 		earlier = "2027-01-03;y;;2\n"
 	)
@@ -210,6 +211,9 @@ func TestTheFirstAndLastRowsMayBeBalances(t *testing.T) {
 		{head + ";;;105\n" + payment + ";;;100\n", "", "", "the closing balance is 100.00"},
 		{head + ";;;100\n" + payment + ";;;107\n", "", "", "the closing balance is 107.00"},
 		{head + ";;;100\n" + payment, "", "", "line 2 has no date, and the table has no second balance"},
+		{running + "2027-01-05;;;105\n2027-01-04;x;5;105\n2027-01-03;;;100\n", "", "", read},
+		{running + "2027-01-03;;;100\n2027-01-04;x;5;105\n2027-01-05;;;120\n", "", "", "the closing balance is 120.00"},
+		{running + "2027-01-03;;;100\n2027-01-04;x;5;105\n", "", "", "the file may be cut off"},
 		{head + "2027-01-03;;;100\n" + payment + "2027-01-05;;;105\n", "", "", "nothing shows that the table is whole"},
 		{head + payment + ";Total;;5\n", "100", "105", "line 3 is no payment, and its 5.00 is neither"},
 		{head + ";;;100\n" + payment + ";;;105\n" + earlier + ";;;107\n", "", "", "line 4: \"\" is no date"},

@@ -102,6 +102,8 @@ type table struct {
 	ends [2]movement
 	// mayHaveDatedBalances is set for a second reading, if the first and last rows do not fit as payments.
 	mayHaveDatedBalances bool
+	// beginsWithoutAmount is set if the first row is a dated balance that cannot be read as a payment.
+	beginsWithoutAmount bool
 }
 
 func openTable(text string, o Options) (*table, error) {
@@ -167,11 +169,12 @@ func (f *File) readTable(text string, o Options) error {
 	}
 	t, _ = openTable(text, o) // it has been opened before
 	t.mayHaveDatedBalances = true
-	if unread.readRows(t, text) != nil {
+	secondErr := unread.readRows(t, text)
+	if secondErr != nil && !t.beginsWithoutAmount {
 		return err
 	}
 	*f = unread
-	return nil
+	return secondErr
 }
 
 func (f *File) readEmpty(o Options) error {
@@ -197,6 +200,7 @@ func (f *File) readRows(t *table, text string) error {
 		switch {
 		case current == first && t.isBalance(current.cells):
 			ends[0] = current
+			t.beginsWithoutAmount = t.places["amount"] != nil && t.value(current.cells, "amount") == "" && isDay(t.value(current.cells, "date"))
 		case next == nil && t.isBalance(current.cells):
 			ends[1] = current
 		default:
@@ -211,8 +215,8 @@ func (f *File) readRows(t *table, text string) error {
 		}
 		current = next
 	}
-	if t.mayHaveDatedBalances && slices.Contains(ends[:], nil) {
-		return errors.New("a row that looks like a payment is a balance only together with the other balance")
+	if t.mayHaveDatedBalances && slices.Contains(ends[:], nil) { // shown only if the first row is a balance
+		return errors.New("the first row is a balance and the last is none, so the file may be cut off: if it is whole, delete the first row and give both balances")
 	}
 	if err := f.findEnds(t, ends); err != nil {
 		return err
@@ -381,7 +385,7 @@ func (f *File) closingDay(t *table) ([]payment, error) {
 	hasBalances := t.hasBothEnds()
 	switch {
 	case o.ClosingDay == "" && hasBalances && len(f.payments) == 0:
-		f.note("Warning: the table has no payments, so nothing tells the day of its balances, and they are not recorded. Give the day with --closing-day.")
+		f.note("Warning: the table has no payments, so its balances are not recorded. Give the day with --closing-day.")
 		return nil, nil
 	case o.ClosingDay == "":
 		return nil, nil

@@ -69,8 +69,8 @@ Later files with the same headings need no --column, --date-order or --decimal-m
 	f.StringVar(&o.Account, "account", "", "the bank account of a CSV file, or one in a camt.053 file that the billing settings lack")
 	f.StringVar(&o.Opening, "opening", "", "CSV: the balance before the first payment, unless the file has a row for it")
 	f.StringVar(&o.Closing, "closing", "", "CSV: the balance after the last payment, unless the file has a row for it")
-	f.StringVar(&o.ClosingDay, "closing-day", "", "CSV: the day of the closing balance, such as 2027-03-31 (default: that of the last row)")
-	f.BoolVar(&o.Unchecked, "unchecked", false, "CSV: accept a file without --opening and --closing")
+	f.StringVar(&o.ClosingDay, "closing-day", "", "CSV: the day of the closing balance, such as 2027-03-31 (default: that of the last payment)")
+	f.BoolVar(&o.Unchecked, "unchecked", false, "CSV: accept a file without the opening and the closing balance")
 	f.StringVar(&reason, "reason", "", "reason, recorded in the audit log")
 	a.AddEncodingFlag(f)
 	return cmd
