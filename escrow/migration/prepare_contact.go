@@ -8,6 +8,7 @@ import (
 
 	"cadastre/escrow"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/typed"
 	"cadastre/registry"
 	"cadastre/registry/idn/unicode15"
 )
@@ -119,7 +120,10 @@ func (m *importer) preparePhones(r *record, numbers ...*string) {
 				m.note(r, "its number %.*q becomes %s", maxQuotedChars, *number, written)
 			}
 		}
-		if err != nil {
+		if typed.IsAmbiguous(err) {
+			m.loseNamed(lossPhone, r, "without the number %.*q, which could be read in several ways: write it in the form +49.2211234, "+
+				"or for national numbers give country_code and calling_code under [defaults] in the map", maxQuotedChars, *number)
+		} else if err != nil {
 			m.loseNamed(lossPhone, r, "without the number %.*q, which is not of the form +49.2211234 (RFC 5733 section 2.5)", maxQuotedChars, *number)
 		} else if doubt = cmp.Or(registry.PhoneNumberDoubt(whole), doubt); doubt != "" {
 			// doubt is part of the format, so that each doubt counts as a separate cause

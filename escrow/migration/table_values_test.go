@@ -111,4 +111,8 @@ func TestNumberThatMayBeForeignIsReported(t *testing.T) {
 	w := newWorld(t, date("2027-03-01"))
 	source := contactTable(t, "id,sponsor,email,name,city,country_code,voice\nc-one,acme,a@b.test,Jo,Roma,IT,31612345678\n")
 	want(t, "map[phone:1]", w.take(source, migration.Options{}, `without the number "31612345678"`).Losses)
+
+	// a number in Granada, and one in Myanmar without its plus
+	source = contactTable(t, "id,sponsor,email,name,city,country_code,voice\nc-two,acme,a@b.test,Jo,Granada,ES,958551241\n")
+	want(t, "map[phone:1]", w.take(source, migration.Options{}, "give country_code and calling_code under [defaults]").Losses)
 }
