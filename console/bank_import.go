@@ -20,7 +20,7 @@ func importStatement(req *request) (*change, error) {
 		Head: head{Title: "Import a bank statement", Subtitle: "Nothing is booked twice, also from files that overlap.", Crumbs: paymentCrumbs()},
 		Back: paymentsPath,
 		Fields: []field{
-			{Name: "file", Label: "Statement", Hint: "camt.053 or CSV. For CSV, you then choose its columns and enter its balances.", Kind: fieldFile, Required: true},
+			{Name: "file", Label: "Statement", Hint: "camt.053 or CSV. For CSV, you then choose its columns.", Kind: fieldFile, Required: true},
 		},
 		Plan: func() (*plan, error) { return req.planStatement(t) },
 	}
