@@ -1,4 +1,4 @@
-// Package prefixlimit bounds how often the clients of a network may ask, with a fixed amount of
+// Package prefixlimit bounds how often the clients of a network may ask, with a bounded amount of
 // memory however many networks there are.
 package prefixlimit
 
@@ -44,8 +44,10 @@ type Limiter struct {
 }
 
 type part struct {
-	mu   sync.Mutex
-	sets [setsPerShard][waysPerSet]bucket
+	mu sync.Mutex
+	// sets is nil until a network of this part asks. A node has dozens of limiters, most of which few
+	// clients ever meet.
+	sets *[setsPerShard][waysPerSet]bucket
 }
 
 // bucket is what one network has left, as of a time.
@@ -116,6 +118,9 @@ func (l *Limiter) take(cfg *Config, client netip.Addr, bits int, multiple, cost 
 // find returns the bucket of the network, which takes the place of the one that was idle for longest
 // if it is new.
 func (p *part) find(tag uint64, burst float64, now int64) *bucket {
+	if p.sets == nil {
+		p.sets = new([setsPerShard][waysPerSet]bucket)
+	}
 	set := &p.sets[tag>>16%setsPerShard]
 	oldest := 0
 	for i := range set {
