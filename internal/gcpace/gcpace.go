@@ -1,6 +1,7 @@
 // Package gcpace makes the garbage collector run less often while the heap is small. By default, Go
 // collects whenever the heap has doubled, which is several times a second in a busy node with few
 // names. Large heaps keep the default until they near a limit, and are then collected more often.
+// A process that has come to rest gives that room back to the system.
 //
 // Start with gcpace.go.
 package gcpace
@@ -25,6 +26,12 @@ const (
 	minRoomShare = 8
 	// interval is how often the size of the heap is read.
 	interval = time.Second
+	// A process is at rest once it has allocated less than calmBytes in each of restIntervals. The
+	// pauses of a busy node are shorter, so it does not pay for mapping its room again.
+	calmBytes     = 2 << 20
+	restIntervals = 20
+	// minSpareBytes are not worth a collection.
+	minSpareBytes = 4 << 20
 )
 
 // Start paces the collector of the whole process until stop is called, which restores the earlier
@@ -34,7 +41,7 @@ func Start(limitBytes int64) (stop func()) {
 	percent := setting[int]{isFixed: os.Getenv("GOGC") != "", set: debug.SetGCPercent}
 	limit := setting[int64]{isFixed: os.Getenv("GOMEMLIMIT") != "", set: debug.SetMemoryLimit}
 	adjust := func() {
-		live := liveBytes()
+		live := readHeap().live
 		percent.change(percentFor(live))
 		limit.change(limitFor(live, limitBytes))
 	}
@@ -44,12 +51,16 @@ func Start(limitBytes int64) (stop func()) {
 	following.Go(func() {
 		ticker := time.NewTicker(interval)
 		defer ticker.Stop()
+		var rest restWatch
 		for {
 			select {
 			case <-ctx.Done():
 				return
 			case <-ticker.C:
 				adjust()
+				if rest.shouldRelease(readHeap()) && !percent.isFixed {
+					debug.FreeOSMemory()
+				}
 			}
 		}
 	})
@@ -85,13 +96,43 @@ func limitFor(live uint64, limitBytes int64) int64 {
 }
 
 // Needed returns the lowest limit that the present heap keeps to.
-func Needed() int64 { return limitFor(liveBytes(), 0) }
+func Needed() int64 { return limitFor(readHeap().live, 0) }
 
-// liveBytes returns the size of the heap that the last collection found in use.
-func liveBytes() uint64 {
-	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	metrics.Read(sample)
-	return sample[0].Value.Uint64()
+// heapSizes are in bytes.
+type heapSizes struct {
+	// live is what the last collection found in use. held has garbage and free pages too.
+	live, held uint64
+	// allocated counts since the process began.
+	allocated uint64
+}
+
+func readHeap() heapSizes {
+	samples := []metrics.Sample{
+		{Name: "/gc/heap/live:bytes"}, {Name: "/memory/classes/heap/objects:bytes"}, {Name: "/memory/classes/heap/free:bytes"}, {Name: "/gc/heap/allocs:bytes"},
+	}
+	metrics.Read(samples)
+	return heapSizes{live: samples[0].Value.Uint64(), held: samples[1].Value.Uint64() + samples[2].Value.Uint64(), allocated: samples[3].Value.Uint64()}
+}
+
+// restWatch tells from the sizes at each interval when the process is at rest.
+type restWatch struct {
+	allocated     uint64
+	calmIntervals int
+}
+
+// shouldRelease reports whether the process is at rest, and holds more than half again of what it
+// uses. The share keeps a large heap, whose collection takes long, from being collected for little.
+func (r *restWatch) shouldRelease(heap heapSizes) bool {
+	r.calmIntervals++
+	if heap.allocated-r.allocated >= calmBytes {
+		r.calmIntervals = 0
+	}
+	r.allocated = heap.allocated
+	if r.calmIntervals < restIntervals || heap.held < heap.live+max(minSpareBytes, heap.live/2) {
+		return false
+	}
+	r.calmIntervals = 0
+	return true
 }
 
 // percentFor returns by how many percent a heap may grow before the next collection.

@@ -54,3 +54,28 @@ func TestStartYieldsToGOMEMLIMITAndStopRestoresTheLimit(t *testing.T) {
 		}
 	}
 }
+
+func TestRoomIsReleasedOnlyAtRest(t *testing.T) {
+	const mb = 1 << 20
+	for name, c := range map[string]struct {
+		live, held, perInterval uint64
+		want                    int
+	}{
+		"at rest":                   {20 * mb, 100 * mb, mb / 10, 3},
+		"busy":                      {20 * mb, 100 * mb, 10 * mb, 0},
+		"a large heap, little room": {1000 * mb, 1100 * mb, mb / 10, 0},
+	} {
+		var rest restWatch
+		heap := heapSizes{live: c.live, held: c.held}
+		releases := 0
+		for range 3 * restIntervals {
+			heap.allocated += c.perInterval
+			if rest.shouldRelease(heap) {
+				releases++
+			}
+		}
+		if releases != c.want {
+			t.Errorf("%s: %d releases, want %d", name, releases, c.want)
+		}
+	}
+}
