@@ -356,11 +356,12 @@ func once(fn func()) searchPart {
 
 // rows returns a searchPart that calls fn for the rows whose keys begin with the prefix.
 func (s *search) rows(prefix key, fn func(k key, value []byte)) searchPart {
+	mayQuote := s.quickTest(table(prefix[0]))
 	return func(from string) (next string, isDone bool) {
 		isDone = true
 		isFirst := true
 		*s.budget -= costScan
-		s.tx.scan(prefix, slices.Clone(prefix).tail(from), func(rest, value []byte) bool {
+		s.tx.walkFrom(prefix, slices.Clone(prefix).tail(from), func(rest, value []byte) bool {
 			if *s.budget <= 0 && !isFirst {
 				next = string(rest)
 				isDone = false
@@ -368,7 +369,9 @@ func (s *search) rows(prefix key, fn func(k key, value []byte)) searchPart {
 			}
 			isFirst = false
 			*s.budget -= 1 + len(value)/bytesPerCost + s.values.Len()/termsPerCost
-			fn(slices.Concat(prefix, key(rest)), value)
+			if mayQuote(value) {
+				fn(slices.Concat(prefix, key(rest)), slices.Clone(value))
+			}
 			return true
 		})
 		return next, isDone

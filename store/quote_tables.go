@@ -51,6 +51,43 @@ func (s *search) partsOfTables() (parts []searchPart) {
 	return parts
 }
 
+// quickTest returns a function that tells from a few fields of a row whether it may quote the
+// contact. Messages and invoices are many, and hardly any has a free text.
+func (s *search) quickTest(t table) func(row []byte) bool {
+	switch t {
+	case tablePollMessage:
+		return messageHasText
+	case tableInvoice:
+		return s.invoiceMayQuote
+	default:
+		return func([]byte) bool { return true }
+	}
+}
+
+// messageHasText looks at the fields of pollMessageFields that search.message redacts.
+func messageHasText(row []byte) bool {
+	const clTRID, change, changeReason, application = 9, 30, 7, 110
+	d := decoder{b: row}
+	for d.next() {
+		if d.num == clTRID || d.num == application || (d.num == change && rawField(d.raw, changeReason) != nil) {
+			return true
+		}
+	}
+	return d.err != nil
+}
+
+// invoiceMayQuote looks at the fields of invoiceFields by which search.creditNote decides.
+func (s *search) invoiceMayQuote(row []byte) bool {
+	const freeText, direct, customer = 13, 1100, 4
+	d := decoder{b: row}
+	for d.next() {
+		if d.num == freeText || (d.num == direct && (s.hasFollowers || string(rawField(d.raw, customer)) == string(s.roid))) {
+			return true
+		}
+	}
+	return d.err != nil
+}
+
 func (s *search) note(k key, value []byte) {
 	var note registry.Note
 	readRow("note", value, &note, noteFields)

@@ -17,7 +17,8 @@ const stepsBeforeSeek = 8
 
 // InOrder runs fn with another view of the same state, for one goroutine that looks up objects and
 // published names mostly in the order of their keys. A lookup then costs a step of an iterator, which
-// makes a walk with lookups a merge join. The view leaves the row cache alone.
+// makes a walk with lookups a merge join. The view leaves the row cache alone. Use it instead of seeking
+// with an iterator, which forgets the error of a read at its next seek.
 func (tx *ReadTx) InOrder(fn func(tx *ReadTx)) {
 	if tx.cache != nil { // not all rows of a transaction are in its source
 		fn(tx)
@@ -110,14 +111,18 @@ func (s *orderedSource) closeCursors() {
 	}
 }
 
-// walk is like scan for a whole table that is not archived, but makes no copies: the arguments of
-// fn are valid only until fn returns.
-func (tx *ReadTx) walk(t table, fn func(rest, value []byte) bool) {
-	if tx.cache != nil {
-		tx.scan(t.key(), nil, fn)
-		return
+// walk is walkFrom for a whole table.
+func (tx *ReadTx) walk(t table, fn func(rest, value []byte) bool) { tx.walkFrom(t.key(), t.key(), fn) }
+
+// walkFrom is like scan, but makes no copies where it can: the arguments of fn are valid only until
+// fn returns.
+func (tx *ReadTx) walkFrom(prefix, start key, fn func(rest, value []byte) bool) {
+	switch {
+	case tx.cache != nil || isArchived(table(prefix[0])):
+		tx.scan(prefix, start, fn)
+	case !tx.hasNoRows(prefix):
+		tx.eachStoredRowIn(start, prefixEnd(prefix), func(k, value []byte) bool { return fn(k[len(prefix):], value) })
 	}
-	tx.eachStoredRowIn(t.key(), (t + 1).key(), func(k, value []byte) bool { return fn(k[1:], value) })
 }
 
 // WalkDomains is like EachDomain, but reuses the domain and its slices for the next call of fn, so
