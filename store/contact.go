@@ -40,7 +40,9 @@ func (tx *ReadTx) EachContactUser(id registry.ContactID, after string, fn func(r
 // contact.
 func (tx *Tx) PutContact(old, c *registry.Contact) {
 	row := writeRow(c, contactFields)
-	tx.set(tableContact.key().tail(c.ID.Key()), row)
+	k := tableContact.key().tail(c.ID.Key())
+	tx.set(k, row)
+	tx.contactWrites.versions = append(tx.contactWrites.versions, storedRow{key: k, value: row})
 	if old == nil {
 		tx.noteName(registry.KindContact, c.ID.Key(), c.ROID)
 	}

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"bytes"
 	"maps"
 	"slices"
 	"strings"
@@ -138,22 +137,11 @@ func (tx *ReadTx) EachInBacklog(tld, from registry.DomainName, fn func(owner []b
 // The domains come from one iterator. Single reads would use each block several times, after which
 // Pebble's cache treats all blocks as hot, and searches through them whenever it needs room.
 func (tx *ReadTx) EachDomainInBacklog(tld, from registry.DomainName, fn func(owner registry.DomainName, d *registry.Domain) bool) {
-	domains, err := newIter(tx.source, tableDomain.key(), prefixEnd(tableDomain.key()))
-	if err != nil {
-		panic(fault("scan", err))
-	}
-	defer func() {
-		if err := domains.Close(); err != nil {
-			panic(fault("scan", err))
-		}
-	}()
-	tx.EachInBacklog(tld, from, func(owner []byte) bool {
-		tx.recordRead()
-		var d *registry.Domain
-		if k := tableDomain.key().bytes(owner); domains.SeekGE(k) && bytes.Equal(domains.Key(), k) {
-			d = decodeDomain(bytes.Clone(domains.Value()))
-		}
-		return domains.Error() == nil && fn(registry.DomainName(owner), d)
+	tx.InOrder(func(inOrder *ReadTx) {
+		tx.EachInBacklog(tld, from, func(owner []byte) bool {
+			d, _ := getRow(inOrder, tableDomain.key().bytes(owner), decodeDomain)
+			return fn(registry.DomainName(owner), d)
+		})
 	})
 }
 

@@ -11,16 +11,19 @@ type Sizes struct {
 	Blocks, MemTable int64
 	// Filter bounds the filter of keys, which takes 2 to 4 bytes for each key.
 	Filter int64
+	// Summaries bounds those of contacts, which take about 160 bytes each from the first search on.
+	Summaries int64
 }
 
-// SizesFor shares out the memory of a node. From 2 GB on, the store takes less than a third.
+// SizesFor shares out the memory of a node. From 2 GB on, the store takes less than two fifths.
 func SizesFor(memoryBytes int64) Sizes {
 	const mb = 1 << 20
 	return Sizes{
-		Rows:     max(32*mb, memoryBytes/12), // the row cache has no smaller size
-		Blocks:   max(8*mb, memoryBytes/32),
-		MemTable: min(memTableBytes, max(8*mb, memoryBytes/32)),
-		Filter:   memoryBytes / 32,
+		Rows:      max(32*mb, memoryBytes/12), // the row cache has no smaller size
+		Blocks:    max(8*mb, memoryBytes/32),
+		MemTable:  min(memTableBytes, max(8*mb, memoryBytes/32)),
+		Filter:    memoryBytes / 32,
+		Summaries: memoryBytes / 16,
 	}
 }
 

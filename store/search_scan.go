@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 	"google.golang.org/protobuf/encoding/protowire"
@@ -66,39 +67,47 @@ type ContactTexts struct {
 	// postal codes.
 	Names, Places   [][]byte
 	Phone, Identity []byte
+	sponsor         []byte
 }
 
 // EachContactText calls fn with the key and the texts of the contacts after the given key, until it
-// returns false. With a sponsor it reads no other contacts.
-func (tx *ReadTx) EachContactText(sponsor registry.RegistrarID, after string, fn func(id []byte, texts *ContactTexts) bool) {
+// returns false. It may skip those that the sieve holds back, and skips those of other sponsors.
+func (tx *ReadTx) EachContactText(sieve *ContactSieve, after string, fn func(id []byte, texts *ContactTexts) bool) {
 	texts := &ContactTexts{}
-	withIterator(tx, tableContact.key(), after, func(contacts *pebble.Iterator) {
-		visit := func() bool {
-			tx.recordRead()
-			texts.read(contacts.Value())
-			return fn(contacts.Key()[1:], texts)
-		}
-		if sponsor == "" {
-			for valid := contacts.First(); valid && visit(); {
-				valid = contacts.Next()
-			}
-			return
-		}
+	visit := func(id, row []byte) bool {
+		texts.read(row)
+		return (sieve.Sponsor != "" && string(texts.sponsor) != string(sieve.Sponsor)) || fn(id, texts)
+	}
+	if after != "" {
+		after += "\x00"
+	}
+	tx.InOrder(func(inOrder *ReadTx) {
 		wanted := tableContact.key()
-		tx.scanKeys(tableContactName.key().tail(string(IDsSponsoredBy(sponsor))), after, func(id []byte) bool {
-			wanted = wanted[:1].bytes(id)
-			return !contacts.SeekGE(wanted) || !bytes.Equal(contacts.Key(), wanted) || visit()
-		})
+		lookUp := func(id string) bool {
+			wanted = wanted[:1].tail(id)
+			row, found := inOrder.get(wanted)
+			return !found || visit(wanted[1:], row)
+		}
+		switch from, isDone := tx.eachCandidate(sieve, after, lookUp); {
+		case isDone:
+		case sieve.Sponsor == "":
+			tx.eachStoredRowIn(tableContact.key().tail(from), prefixEnd(tableContact.key()), func(k, row []byte) bool { return visit(k[1:], row) })
+		default:
+			ids := tableContactName.key().tail(string(IDsSponsoredBy(sieve.Sponsor)))
+			tx.eachStoredRowIn(slices.Clone(ids).tail(from), prefixEnd(ids), func(k, _ []byte) bool { return lookUp(string(k[len(ids):])) })
+		}
 	})
 }
 
 // read picks fields of contactFields out of a row, without decoding the others.
 func (t *ContactTexts) read(row []byte) {
-	const postal, voice, email, additionalEmail, identity = 13, 14, 16, 30, 561
+	const sponsor, postal, voice, email, additionalEmail, identity = 2, 13, 14, 16, 30, 561
 	*t = ContactTexts{Names: t.Names[:0], Places: t.Places[:0]}
 	d := decoder{b: row}
 	for d.next() {
 		switch d.num {
+		case sponsor:
+			t.sponsor = d.raw
 		case postal:
 			t.readPostal(d.raw)
 		case email:
@@ -167,24 +176,34 @@ func isClosedCase(row []byte) bool {
 	return false
 }
 
-// EachPastContact calls fn for every contact that ever existed, by id from fromID on, until fn
-// returns false. past has the versions that are no longer current, and is empty for a contact that
-// was never changed or deleted.
-func (tx *ReadTx) EachPastContact(fromID string, fn func(id string, roid registry.ROID, past []*registry.Contact) bool) {
-	tx.scan(contactROIDsPrefix(), contactROIDsPrefix().tail(fromID), func(rest, value []byte) bool {
-		id, _ := cutKey("ROIDs of a contact id", rest)
-		roid := registry.ROID(value)
-		var past []*registry.Contact
-		if tx.anyRow(tableHistory.key().str(string(roid))) { // tableHistory lacks most first versions
-			var before *Version
-			tx.History(roid, func(v *Version) bool {
-				if before != nil && !before.Deleted {
-					past = append(past, before.Contact())
-				}
-				before = v
-				return true
-			})
-		}
-		return fn(id, roid, past)
+// EachPastContact calls fn for the contacts that ever existed, by id from fromID on, until fn returns
+// false. It may skip those that the sieve holds back.
+func (tx *ReadTx) EachPastContact(sieve *ContactSieve, fromID string, fn func(id string, roid registry.ROID) bool) {
+	from, isDone := tx.eachCandidate(sieve, fromID, func(id string) bool {
+		return !slices.ContainsFunc(tx.ROIDsOf(registry.KindContact, id), func(roid registry.ROID) bool { return !fn(id, roid) })
 	})
+	if isDone {
+		return
+	}
+	tx.scan(contactROIDsPrefix(), contactROIDsPrefix().tail(from), func(rest, value []byte) bool {
+		id, _ := cutKey("ROIDs of a contact id", rest)
+		return fn(id, registry.ROID(value))
+	})
+}
+
+// EarlierContacts returns the versions of a contact that are no longer current. It has none if it
+// was never changed or deleted.
+func (tx *ReadTx) EarlierContacts(roid registry.ROID) (past []*registry.Contact) {
+	if !tx.anyRow(tableHistory.key().str(string(roid))) { // tableHistory lacks most first versions
+		return nil
+	}
+	var before *Version
+	tx.History(roid, func(v *Version) bool {
+		if before != nil && !before.Deleted {
+			past = append(past, before.Contact())
+		}
+		before = v
+		return true
+	})
+	return past
 }

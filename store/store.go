@@ -5,6 +5,7 @@
 // What is kept in memory, with its measured gain in processor time: without the filter of keys a
 // create among 400 000 names costs four times as much; the row cache saves 12 % of a create; the
 // rows that views share give 1.4 to 1.8 times the look-ups, and their shared snapshot 1.4 times.
+// The summaries of contacts spare a search the reading of all their versions.
 //
 // The past is compressed, not shortened. Each day, ticks move versions, postings and changes into
 // blocks (archive_pass.go). Reads and writes of rows find them there (archive.go), so no other code
@@ -124,6 +125,7 @@ type Store struct {
 	dirty      *dirtyNames
 	requests   *requestIndex
 	filter     *keyFilter
+	summaries  *contactSummaries
 	replaced   chan struct{}
 	tlds       viewCache // rows of TLDs
 	pollQueues viewCache // rows of the message queues of registrars
@@ -240,6 +242,7 @@ func (s *Store) prepare() error {
 	s.hash = tx.storedHash()
 	names, entries := loadDirty(tx)
 	s.dirty, s.requests, s.filter = names, &requestIndex{}, newKeyFilter(s.sizes.Filter)
+	s.summaries = &contactSummaries{db: s.db, maxBytes: s.sizes.Summaries, long: &s.long}
 	s.rows.reset()
 	s.txCache = newTxCache(s.db, names, s.filter, s.rows)
 	s.txCache.work = &s.work
@@ -289,6 +292,7 @@ func (s *Store) View(fn func(tx *ReadTx) error) error {
 	tx := newReadTx(snapshot.source)
 	tx.dirty, tx.requests, tx.filter, tx.passed = s.dirty, s.requests, s.filter, s.passed
 	tx.isFiltered, tx.tlds, tx.registrars, tx.pollQueues, tx.meta = snapshot.isFiltered, snapshot.tlds, snapshot.registrars, snapshot.pollQueues, snapshot.meta
+	tx.summaries = s.summaries
 	if tx.tlds == nil {
 		tx.tlds = unsharedRows()
 	}
@@ -334,7 +338,7 @@ func (s *Store) Update(fn func(tx *Tx) error) error {
 	batch := pebbleDB(s.db).NewBatch()
 	defer func() { _ = batch.Close() }() // the batch is committed or abandoned by now
 	writeRows(tx, batch)
-	commit := func() error { return batch.Commit(pebble.NoSync) }
+	commit := func() error { return s.summaries.commit(tx, func() error { return batch.Commit(pebble.NoSync) }) }
 	changes := func(t table) bool { return len(tx.cache.byTable[t]) > 0 }
 	_, setsClock := tx.cache.pending[clockKey]
 	_, setsLevel := tx.cache.pending[levelKey]

@@ -51,6 +51,8 @@ type ReadTx struct {
 	// blocks and postings are those that were read lately.
 	blocks   keptRanges[string, []storedRow]
 	postings keptRanges[uint64, *postings]
+	// summaries let searches skip contacts; nil where they read all.
+	summaries *contactSummaries
 	// openBlock is nil while a lookup uses it.
 	openBlock atomic.Pointer[openBlock]
 	// passEntry is the result of archivedBefore, once that is known.
@@ -274,6 +276,8 @@ type Tx struct {
 	resultsAt time.Time
 	// leftContacts are those that the present command took out of domains.
 	leftContacts []registry.ContactID
+	// contactWrites are for the summaries of contacts.
+	contactWrites contactWrites
 	// changeLog and unsentLog are nil in a trial.
 	changeLog, unsentLog *ChangeLog
 }

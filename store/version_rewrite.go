@@ -56,6 +56,9 @@ func (tx *Tx) rewriteVersion(roid registry.ROID, v *Version) int {
 		row = replaceFirstVersion(packed, roid, v)
 	}
 	tx.set(k, row)
+	if v.Kind == registry.KindContact {
+		tx.contactWrites.erased = append(tx.contactWrites.erased, registry.ContactID(v.Key).Key())
+	}
 	tx.NoteErased(tx.Now())
 	return len(row)
 }

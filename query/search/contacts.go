@@ -80,11 +80,12 @@ func Contacts(ctx context.Context, tx *store.ReadTx, sponsor registry.RegistrarI
 	readsPlaces := (after == "" || isByPlace) && !strings.Contains(text, "@")
 	var residents []registry.ContactID
 	read := 0
-	tx.EachContactText(sponsor, after, func(id []byte, texts *store.ContactTexts) bool {
+	wantsResidents := func() bool { return readsPlaces && len(ids) == 0 && len(residents) <= limit }
+	tx.EachContactText(newSieve(sponsor, text, wantsResidents), after, func(id []byte, texts *store.ContactTexts) bool {
 		switch {
 		case wanted.areIn(texts.Names) || (number != "" && isNumberOf(number, string(texts.Identity), string(texts.Phone))):
 			ids = append(ids, registry.ContactID(id))
-		case readsPlaces && len(ids) == 0 && len(residents) <= limit && wanted.areInWith(texts.Places):
+		case wantsResidents() && wanted.areInWith(texts.Places):
 			residents = append(residents, registry.ContactID(id))
 		}
 		if read++; read == maxScannedContacts {

@@ -46,23 +46,28 @@ func (q *Query) findPastContacts(ctx context.Context, tx *store.ReadTx, fromID s
 		for _, postal := range c.Postal {
 			texts = append(texts, []byte(postal.Name), []byte(postal.Organization))
 		}
-		texts = slices.DeleteFunc(texts, func(text []byte) bool {
-			return string(text) == registry.ErasedText || string(text) == registry.ErasedEmail
-		})
+		texts = slices.DeleteFunc(texts, store.IsMarkOfErasure)
 		return wanted.areIn(texts) || (number != "" && isNumberOf(number, c.Identity.Number, c.Voice.Number))
 	}
 	read := 0
 	lastID := ""
 	lastFound := map[string]*registry.Contact{}
-	tx.EachPastContact(fromID, func(id string, roid registry.ROID, past []*registry.Contact) bool {
+	withoutPlaces := newSieve("", q.Text, func() bool { return false })
+	tx.EachPastContact(withoutPlaces, fromID, func(id string, roid registry.ROID) bool {
 		// contacts that had the same id stay on one page
 		if id != lastID && (len(r.PastContacts) >= maxContacts || read >= maxScannedHistories) {
 			r.NextContacts = pastCursor + id
 			return false
 		}
-		read = read + 1 + len(past)
+		read++
 		lastID = id
-		found := PastContact{ROID: string(roid)}
+		present, exists := tx.Contact(registry.ContactID(id))
+		found := PastContact{ROID: string(roid), IsDeleted: !exists || present.ROID != roid}
+		if !found.IsDeleted && matches(present) {
+			return ctx.Err() == nil
+		}
+		past := tx.EarlierContacts(roid)
+		read += len(past)
 		for i, c := range past {
 			if matches(c) {
 				found.ID = string(c.ID)
@@ -71,15 +76,12 @@ func (q *Query) findPastContacts(ctx context.Context, tx *store.ReadTx, fromID s
 			}
 		}
 		if found.ID != "" {
-			present, exists := tx.Contact(registry.ContactID(id))
-			if found.IsDeleted = !exists || present.ROID != roid; found.IsDeleted || !matches(present) {
-				if !found.IsDeleted || !matches(past[len(past)-1]) {
-					for _, versions := range privacy.VersionRanges(found.Versions) {
-						found.Take = append(found.Take, found.ROID+":"+versions)
-					}
+			if !found.IsDeleted || !matches(past[len(past)-1]) {
+				for _, versions := range privacy.VersionRanges(found.Versions) {
+					found.Take = append(found.Take, found.ROID+":"+versions)
 				}
-				r.PastContacts = append(r.PastContacts, found)
 			}
+			r.PastContacts = append(r.PastContacts, found)
 		}
 		return ctx.Err() == nil
 	})

@@ -1,6 +1,6 @@
 // Package search finds domains by a part of their name, contacts by the words of their names,
-// organisations and addresses, and the prices of free names. It scans the state and keeps no index,
-// so searching adds no cost to writes, and there is no copy of personal data to erase.
+// organisations and addresses, and the prices of free names. It stores no index: it scans the names,
+// and the summaries of contacts that the store keeps in memory (sieve.go).
 //
 // Start with search.go.
 package search

@@ -50,12 +50,16 @@ func Matcher(search string) func(texts ...string) bool {
 }
 
 func (w *words) areIn(texts [][]byte) bool {
+	w.setNames(texts)
+	return w.areInFolded()
+}
+
+func (w *words) setNames(texts [][]byte) {
 	w.folded = w.folded[:0]
 	w.add(texts)
 	if bytes.Contains(w.folded, []byte(idn.Prefix)) { // the domain of an e-mail address is found in both forms
 		w.add([][]byte{[]byte(idn.DisplayText(string(w.folded)))})
 	}
-	return w.areInFolded()
 }
 
 // areInWith is areIn for the texts of its last call together with the parts of an address.
