@@ -49,6 +49,8 @@ type summary struct {
 	ends [4]uint16
 	// A summary that is either of these lacks texts, so no search skips its contact.
 	isEmptied, isTooLong bool
+	// isPacked is set while text lies next to those of its neighbours.
+	isPacked bool
 }
 
 func emptySummary(id []byte) summary {
@@ -154,6 +156,7 @@ func (c *contactSummaries) summaryOf(id []byte) *summary {
 
 func (c *contactSummaries) replace(s *summary, next summary) {
 	c.bytes += int64(len(next.text) - len(s.text))
+	clear(s.text) // its neighbours may keep the memory alive
 	*s = next
 }
 
@@ -236,6 +239,7 @@ func (c *contactSummaries) sift(sieve *ContactSieve, from string) (ids []string,
 		return nil, "", !c.isGivenUp
 	}
 	page, at, _ := c.place([]byte(from))
+	pack(c.pages[page])
 	sponsor := []byte(" " + sieve.Sponsor + " ")
 	var texts ContactSummary
 	var sponsors []byte
@@ -250,4 +254,25 @@ func (c *contactSummaries) sift(sieve *ContactSieve, from string) (ids []string,
 		next = string(c.pages[page+1][0].id())
 	}
 	return ids, next, true
+}
+
+// pack copies the texts of a page into one piece of memory once an eighth of them have been replaced.
+// Scattered texts take three times as long to read.
+func pack(page []summary) {
+	scattered, size := 0, 0
+	for i := range page {
+		size += len(page[i].text)
+		if !page[i].isPacked {
+			scattered++
+		}
+	}
+	if scattered <= len(page)/8 {
+		return
+	}
+	texts := make([]byte, 0, size)
+	for i := range page {
+		start := len(texts)
+		texts = append(texts, page[i].text...)
+		page[i].text, page[i].isPacked = texts[start:], true
+	}
 }
