@@ -196,7 +196,8 @@ func (c *contactSummaries) giveUp() {
 
 // appendUnion appends a part of a summary, and a further text unless the part has it between spaces.
 func appendUnion(out, part, text []byte) []byte {
-	if out = append(out, part...); len(part) == 0 {
+	out = append(out, part...)
+	if len(part) == 0 {
 		out = append(out, ' ')
 	}
 	end := len(out)
