@@ -78,11 +78,18 @@ func Find(ctx context.Context, file *RecoveryFile, choice Choice) (*Found, error
 		return nil, fmt.Errorf("%w %s: %w", ErrNoStorage, file.Storage.Destination, err)
 	}
 	defer from.Close()
+	return findIn(ctx, from, file, choice)
+}
+
+func findIn(ctx context.Context, from storage.Storage, file *RecoveryFile, choice Choice) (_ *Found, err error) {
 	f := &finder{file: file, choice: choice, keys: fileKeys{}, faults: map[string]error{}}
 	if f.shelf, err = openShelf(ctx, from, file.ClusterID, storage.AllVersions); err != nil {
 		return nil, fmt.Errorf("%w %s: %w", ErrNoStorage, file.Storage.Destination, err)
 	}
 	found, err := f.find(ctx)
+	if err != nil && f.versionsUnknown != "" {
+		err = fmt.Errorf("%w. The storage may have deleted or overwritten copies that were not searched: %s", err, f.versionsUnknown)
+	}
 	if err := cmp.Or(f.outage, err); err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/miekg/dns"
 
 	"cadastre/backup"
+	"cadastre/backup/storage"
 	"cadastre/cluster/identity"
 	"cadastre/registry"
 	"cadastre/store"
@@ -307,4 +308,15 @@ func FuzzRecoveryFile(f *testing.F) {
 			t.Errorf("a changed file is accepted: %q", read.Registry)
 		}
 	})
+}
+
+func TestAFailedSearchSaysThatItSawNoOldVersions(t *testing.T) {
+	w := newWorld(t)
+	sent := w.send(w.start("n1"))
+	from, err := w.file.Storage.Open(w.Context())
+	w.must(err)
+	defer from.Close()
+	w.must(from.Remove(w.Context(), storage.Object{Name: sent.Name}))
+	_, err = findIn(w.Context(), withoutVersions{from}, w.file, Choice{})
+	w.requireError(err, "has no complete copy", "were not searched: the reason")
 }

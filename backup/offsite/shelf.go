@@ -1,6 +1,7 @@
 package offsite
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,8 +23,10 @@ const maxFailedReads = 5
 type shelf struct {
 	storage storage.Storage
 	// versions has the versions of each object by name, the oldest first.
-	versions    map[string][]storage.Object
-	failedReads int
+	versions map[string][]storage.Object
+	// versionsUnknown is why the listing lacks the old versions of any object, if it does.
+	versionsUnknown string
+	failedReads     int
 	// outage is set once reading has been given up, and is returned by all further reads.
 	outage error
 }
@@ -38,6 +41,7 @@ func openShelf(ctx context.Context, from storage.Storage, dir string, scope stor
 	for _, object := range objects {
 		if isOurs(object.Name) {
 			s.versions[object.Name] = append(s.versions[object.Name], object)
+			s.versionsUnknown = cmp.Or(s.versionsUnknown, object.VersionsUnknown)
 		}
 	}
 	return s, nil

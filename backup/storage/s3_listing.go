@@ -45,6 +45,9 @@ func (b *bucket) List(ctx context.Context, dir string, scope Scope) ([]Object, e
 	case status == http.StatusNotImplemented: // the storage keeps no versions
 		return present, presentErr
 	case isFaulty, status == http.StatusBadRequest, status == http.StatusMethodNotAllowed:
+		if presentErr == nil && len(present) == 0 { // it would pass for a storage that never had a copy
+			return nil, fmt.Errorf("it shows no objects, and deleted ones cannot be searched for: %w", err)
+		}
 		return withMissing(nil, present, err.Error()), presentErr
 	default:
 		return nil, err

@@ -118,7 +118,9 @@ func TestAllPagesAreListedAndRemovedWhateverTheHabit(t *testing.T) {
 					t.Error(err)
 				}
 			}
-			if left, err := from.List(t.Context(), "c", AllVersions); err != nil || len(left) > 0 {
+			left, err := from.List(t.Context(), "c", AllVersions)
+			mayHideDeleted := habit == "refuses versions" || habit == "plain for versions" // the others fail only on a later page
+			if len(left) > 0 || (err != nil) != mayHideDeleted || (err != nil && !strings.Contains(err.Error(), want.reason)) {
 				t.Errorf("after the removals: %v, %v", left, err)
 			}
 		})
