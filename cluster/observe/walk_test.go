@@ -269,7 +269,10 @@ func TestANewLeaderEndsNoAlarmBeforeTheParentHasAnswered(t *testing.T) {
 		for range 2 { // the second finds what the first has stored
 			r.changeLeader()
 			r.above.isSilent = true
-			r.after(time.Minute, "now ZoneUnreachable, note ParentSilent")
+			text := r.after(time.Minute, "now ZoneUnreachable, note ParentSilent")
+			if !strings.Contains(text, "apex_servers now answer") || strings.Contains(text, "emergencies.md") {
+				r.T.Errorf("the alarm does not say what it waits for: %s", text)
+			}
 		}
 		report, _ := r.parents.Recall()
 		if undecided := summary(report.Coming); undecided != " ParentDSWrong,  ParentServersWrong,  NameServersWrong" {

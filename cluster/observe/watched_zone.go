@@ -28,6 +28,9 @@ const (
 	maxParentSilence = 24 * time.Hour
 )
 
+// parentAdvice is for a parent that does not answer.
+const parentAdvice = "check signing.parent_server in the TLD's policy, and that the voters can reach it over TCP"
+
 // watchedZone is a zone to which the leader walks from its parent.
 type watchedZone struct {
 	child Child
@@ -192,6 +195,13 @@ func (w *watchedZone) findings(now time.Time) (findings, coming []*clusterpb.Nod
 	if !w.hasWrongDS() { // which fails at every server, and is the cause
 		findings, coming = w.servers.findings(w.child.Name)
 	}
+	for _, finding := range findings {
+		if finding.GetKind() == KindZoneUnreachable && w.servers.works { // an inherited failure, which only the parent can end
+			finding.Text = "resolvers got the zone from none of its name servers; those of apex_servers now answer, " +
+				"but whether resolvers reach them is unknown until the parent's server " + w.server + " answers"
+			finding.Command = parentAdvice
+		}
+	}
 	return slices.Concat(w.compared, findings, w.silence(now), w.withoutReferral()), slices.Concat(coming, w.undecided())
 }
 
@@ -222,7 +232,7 @@ func (w *watchedZone) silence(now time.Time) []*clusterpb.NodeFinding {
 		Kind: KindParentSilent, Urgency: urgency, About: string(w.child.Name),
 		Text: fmt.Sprintf("its parent's server %s has given no usable answer since %s: %v",
 			w.server, w.silentSince.UTC().Format(time.RFC3339), w.failure),
-		Command: "check signing.parent_server in the TLD's policy, and that the voters can reach it over TCP",
+		Command: parentAdvice,
 	}}
 }
 
