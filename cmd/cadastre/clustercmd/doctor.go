@@ -246,8 +246,9 @@ func serverChecks(zone servedZone, server *fsmpb.ApexServer, scope cli.DNSScope)
 	return []doctorCheck{func(ctx context.Context) []health.Finding {
 		addresses, err := scope.LookupHost(ctx, server.GetName())
 		if err != nil {
-			return finding(health.Now, tld, "its name server "+server.GetName()+" has no address",
-				"add an A or AAAA record in its own zone, or give the TLD another name server (cadastre tld apply)")
+			return finding(health.Now, tld, "the DNS gives no address for its name server "+server.GetName()+": "+err.Error(),
+				"if the resolver is at fault, name another with --resolver; otherwise add an A or AAAA record in its own zone, "+
+					"or give the TLD another name server (cadastre tld apply)")
 		}
 		ip, err := netip.ParseAddr(addresses[0])
 		if err != nil || !scope.Allows(ip) {

@@ -2,6 +2,7 @@ package clustercmd
 
 import (
 	"context"
+	"net"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -89,5 +90,22 @@ func TestDoctorRepeatsNoFindingOfStatus(t *testing.T) {
 	check := func(context.Context) []health.Finding { return finding(health.Soon, "example", text, "") }
 	if out := examine(t.Context(), known, []doctorCheck{check}); len(out.ToDo) != 1 || out.ToDo[0].Urgency != health.Soon {
 		t.Errorf("the findings are %+v", out.ToDo)
+	}
+}
+
+func TestCheckupNamesTheResolversFailure(t *testing.T) {
+	socket, err := net.ListenPacket("udp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	refuse := func(w dns.ResponseWriter, query *dns.Msg) {
+		_ = w.WriteMsg(new(dns.Msg).SetRcode(query, dns.RcodeRefused))
+	}
+	go func() { _ = dns.ActivateAndServe(nil, socket, dns.HandlerFunc(refuse)) }()
+	t.Cleanup(func() { _ = socket.Close() })
+	scope := cli.DNSScope{Resolver: socket.LocalAddr().String(), LocalOnly: true}
+	findings := serverChecks(servedZone{name: "example"}, &fsmpb.ApexServer{Name: "ns.provider.test"}, scope)[0](t.Context())
+	if len(findings) != 1 || !strings.Contains(findings[0].Text, "REFUSED") {
+		t.Errorf("got %+v", findings)
 	}
 }
