@@ -2,11 +2,13 @@ package house_test
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"testing"
 
 	"cadastre/fsm/core"
 	"cadastre/query/invoice"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/test/logtest"
@@ -119,6 +121,11 @@ func TestEqualCustomersOfLevel8AreOnlyOffered(t *testing.T) {
 		jane, _ := invoice.CustomerOf(tx, tx.CustomerOf("jane"))
 		if want := []uint64{tx.CustomerOf("again")}; !slices.Equal(jane.Equal, want) {
 			t.Errorf("the equal customers are %v, want %v", jane.Equal, want)
+		}
+		staff := visible.NewViewer(t.Context(), &registry.Person{Roles: []registry.PersonRole{registry.ViewerRole}}, nil, "").In(tx)
+		offered, err := staff.EqualCustomers(10)
+		if want := map[uint64]uint64{tx.CustomerOf("again"): jane.Number}; err != nil || !maps.Equal(offered, want) {
+			t.Errorf("the joins on offer are %v (%v), want %v", offered, err, want)
 		}
 	})
 }
