@@ -103,6 +103,11 @@ func (r *run) readClock() {
 
 // live runs through all days.
 func (r *run) live() {
+	var filler sync.WaitGroup
+	filling, stop := context.WithCancel(r.ctx)
+	defer filler.Wait()
+	defer stop()
+	filler.Go(func() { _ = r.store.FillFilter(filling) }) // as on a node, it only saves time
 	r.schedule()
 	r.progress("checking the state", 0)
 	r.check()
