@@ -3,6 +3,7 @@ package store
 import (
 	"cmp"
 	"encoding/hex"
+	"slices"
 	"strconv"
 	"time"
 
@@ -130,6 +131,24 @@ func (tx *ReadTx) PaymentRequest(reference string) (*registry.PaymentRequest, bo
 // EachPaymentRequest calls fn for the requests on a list, until it returns false.
 func (tx *ReadTx) EachPaymentRequest(list RequestList, fn func(*registry.PaymentRequest) bool) {
 	tx.PaymentRequestsAfter(list, "", func(_ string, p *registry.PaymentRequest) bool { return fn(p) })
+}
+
+// EachRequestByReference is EachPaymentRequest in the order in which requests are stored, which is
+// faster for a caller that reads the whole list.
+func (tx *ReadTx) EachRequestByReference(list RequestList, fn func(*registry.PaymentRequest) bool) {
+	var references []string
+	tx.walkFrom(list.key(), list.key(), func(rest, _ []byte) bool {
+		references = append(references, requestReferenceOf(rest))
+		return true
+	})
+	slices.Sort(references)
+	tx.InOrder(func(inOrder *ReadTx) {
+		for _, reference := range references {
+			if p, found := inOrder.PaymentRequest(reference); found && !fn(p) {
+				return
+			}
+		}
+	})
 }
 
 // PaymentRequestsAfter is like EachPaymentRequest, but gives fn a cursor with each request, and

@@ -48,7 +48,7 @@ type orderedCursor struct {
 // looked up without a cursor.
 func cursorPrefix(k []byte) []byte {
 	switch table(k[0]) {
-	case tableDomain, tableHost, tableContact, tableBacklogCount:
+	case tableDomain, tableHost, tableContact, tablePaymentRequest, tableBacklogCount:
 		return k[:1]
 	case tableTask: // the same few tasks are looked up for each object
 		return k[:min(2, len(k))]

@@ -214,7 +214,7 @@ func (v *View) CustomersAsked(name registry.DomainName, filter func(texts ...str
 		postal := a.Holder.Postal
 		return filter(append([]string{a.Address, postal.Name, postal.Organization, postal.City, postal.PostalCode}, postal.Street...)...)
 	}
-	v.tx.PaymentRequestsAfter(store.OpenRequests, "", func(_ string, p *registry.PaymentRequest) bool {
+	v.tx.EachRequestByReference(store.OpenRequests, func(p *registry.PaymentRequest) bool {
 		hasName := slices.ContainsFunc(p.Items, func(i registry.PaymentItem) bool { return name != "" && i.Name == name })
 		if p.CustomerNumber != 0 && (hasName || isApplicant(p)) {
 			numbers = append(numbers, p.CustomerNumber)
