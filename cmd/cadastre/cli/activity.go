@@ -42,9 +42,10 @@ type activity struct {
 }
 
 // ShowActivity makes the command show that it is still at work, if standard error is a terminal,
-// until HideActivity is called.
+// until HideActivity is called. In a pipeline it shows nothing, because the other programs may be
+// using the terminal, as for a password.
 func (a *App) ShowActivity(command string) {
-	if !isTerminal(a.Stderr) || os.Getenv("TERM") == "dumb" {
+	if !isTerminal(a.Stderr) || os.Getenv("TERM") == "dumb" || isPipe(a.Stdin) || isPipe(a.Stdout) {
 		return
 	}
 	act := a.watchStreams(command, time.Now())
@@ -73,11 +74,8 @@ func (a *App) watchStreams(command string, now time.Time) *activity {
 	if in := fileOf(a.Stdin); in != nil {
 		a.Stdin = &watchedInput{file: in, activity: act}
 	}
-	if out := fileOf(a.Stdout); out != nil {
-		info, err := out.Stat()
-		if isPipe := err != nil || info.Mode()&(os.ModeNamedPipe|os.ModeSocket) != 0; isPipe || isTerminal(out) {
-			a.Stdout = &watchedOutput{file: out, activity: act, isPipe: isPipe}
-		}
+	if isTerminal(a.Stdout) {
+		a.Stdout = &watchedOutput{file: fileOf(a.Stdout), activity: act}
 	}
 	return act
 }
@@ -98,6 +96,15 @@ func fileOf(stream any) *os.File {
 func isTerminal(stream any) bool {
 	file := fileOf(stream)
 	return file != nil && term.IsTerminal(int(file.Fd()))
+}
+
+func isPipe(stream any) bool {
+	file := fileOf(stream)
+	if file == nil {
+		return false
+	}
+	info, err := file.Stat()
+	return err != nil || info.Mode()&(os.ModeNamedPipe|os.ModeSocket) != 0
 }
 
 // draw shows the running time if that disturbs nothing. It returns false once the activity has ended.
@@ -160,19 +167,14 @@ func (act *activity) awaitInput() (done func(hasEndedLine bool)) {
 	}
 }
 
-// watchedOutput is standard error, or standard output if that may reach the terminal.
+// watchedOutput is standard error, or standard output if that is a terminal.
 type watchedOutput struct {
 	file     *os.File
 	activity *activity
-	isPipe   bool
 }
 
 func (w *watchedOutput) Write(p []byte) (int, error) {
 	act := w.activity
-	if w.isPipe { // from now on the next program of the pipeline may use the terminal
-		act.end()
-		return w.file.Write(p)
-	}
 	act.mu.Lock()
 	defer act.mu.Unlock()
 	act.erase()

@@ -9,12 +9,6 @@ import (
 )
 
 func TestActivityDisturbsNothing(t *testing.T) {
-	reader, pipe, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer reader.Close()
-	defer pipe.Close()
 	const atWork = "|job is at work (5s)|"
 	for name, c := range map[string]struct {
 		run  func(a *App, draw func())
@@ -40,16 +34,8 @@ func TestActivityDisturbsNothing(t *testing.T) {
 			a.Printf("\r[#.]")
 			draw()
 		}, "[#.]|[#.] (5s)|[#.]"},
-		"a pipe": {func(a *App, draw func()) {
-			draw()
-			_, _ = fmt.Fprintln(a.Stdout, "for another program")
-			draw()
-		}, atWork},
 	} {
 		got := atTerminal(t, func(a *App) error {
-			if name == "a pipe" {
-				a.Stdout = pipe
-			}
 			began := time.Now().Add(time.Hour) // so that all output counts as long ago
 			act := a.watchStreams("job", began)
 			act.draw(began.Add(time.Second))
@@ -61,5 +47,30 @@ func TestActivityDisturbsNothing(t *testing.T) {
 		if got = strings.NewReplacer(" \x1b[K", "|", "\x1b[K", "|").Replace(got); got != strings.ReplaceAll(c.want, " |", "|") {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
+	}
+}
+
+func TestActivityLeavesTheTerminalToAPipeline(t *testing.T) {
+	t.Setenv("TERM", "xterm")
+	reader, pipe, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer reader.Close()
+	defer pipe.Close()
+	for place, connect := range map[string]func(*App){
+		"alone": func(*App) {},
+		"first": func(a *App) { a.Stdout = pipe },
+		"last":  func(a *App) { a.Stdin = reader },
+	} {
+		atTerminal(t, func(a *App) error {
+			connect(a)
+			a.ShowActivity("job")
+			defer a.HideActivity()
+			if isShown := a.activity != nil; isShown != (place == "alone") {
+				t.Errorf("%s: the activity is shown: %v", place, isShown)
+			}
+			return nil
+		})
 	}
 }
