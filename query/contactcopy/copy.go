@@ -44,7 +44,7 @@ type Copy struct {
 	SiteRequests []SiteRequest `json:"site_requests"`
 	// Payments are the requests to a direct customer, with their payments and invoices.
 	Payments []invoice.PaymentRequest `json:"payment_requests,omitempty"`
-	// Transfers sums up the deposits and backups that staff took.
+	// Transfers sums up the deposits, backups and long lists that staff took.
 	Transfers []BulkLook `json:"deposits_and_backups"`
 	// SecretRecords counts what is left out because of secret cases. It is for staff only.
 	SecretRecords int `json:"-"`
@@ -118,7 +118,7 @@ type Look struct {
 	Purpose string `json:"purpose"`
 }
 
-// BulkLook counts the deposits or the backups that one member of staff took.
+// BulkLook counts the deposits, the backups or the long lists that one member of staff took.
 type BulkLook struct {
 	Who   string    `json:"who"`
 	Via   string    `json:"via"`

@@ -13,6 +13,7 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/query/invoice"
+	"cadastre/registry"
 )
 
 //go:embed page.html
@@ -63,9 +64,9 @@ func (c *Copy) Sections() []Section {
 			func(r Request) []string { return []string{minute(r.At), r.Requester, r.Subject, r.Purpose, r.State} }),
 		section("Who was shown your data", "Nobody is on record.", []string{"Time", "Who", "About", "How", "Purpose"}, c.Looks,
 			func(l Look) []string { return []string{minute(l.At), l.Who, l.Subject, viaText(l.Via), l.Purpose} }),
-		section("Deposits and backups that staff took", "None is on record.", []string{"Who", "What", "How many", "First", "Last"}, c.Transfers,
+		section("Deposits, backups and long lists that staff took", "None is on record.", []string{"Who", "What", "How many", "First", "Last"}, c.Transfers,
 			func(b BulkLook) []string {
-				return []string{b.Who, b.Via, fmt.Sprint(b.Count), minute(b.First), minute(b.Last)}
+				return []string{b.Who, b.what(), fmt.Sprint(b.Count), minute(b.First), minute(b.Last)}
 			}),
 	}
 }
@@ -171,6 +172,13 @@ func actionText(verb string) string {
 }
 
 func words(code string) string { return strings.ReplaceAll(code, "_", " ") }
+
+func (b *BulkLook) what() string {
+	if b.Via == string(registry.ViaText) {
+		return "notes and reasons, which need not have been about you"
+	}
+	return b.Via
+}
 
 func viaText(via string) string {
 	if text, found := map[string]string{

@@ -126,3 +126,16 @@ func TestDepositOfTheOnlyTLDHasUnusedContacts(t *testing.T) {
 		t.Errorf("with one TLD the copy has %+v", taken)
 	}
 }
+
+func TestLongListOfTextsIsNotCalledABackup(t *testing.T) {
+	r := logtest.New(t)
+	createContact(r, "jane", "Jane Quorvath")
+	r.Must(`system disclosure_record {"staff": "ann", "via": "text"}`)
+	var page strings.Builder
+	if err := export(t, r, "jane", "").WriteHTML(&page); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(page.String(), "notes and reasons, which need not have been about you") {
+		t.Errorf("the page does not say what was read:\n%s", page.String())
+	}
+}
