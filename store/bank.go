@@ -3,6 +3,7 @@ package store
 import (
 	"cmp"
 	"math"
+	"slices"
 	"time"
 
 	"cadastre/registry"
@@ -238,15 +239,40 @@ func (tx *ReadTx) ReportedAs(reference string) (number uint64, found bool) {
 
 // BankPaymentsOn returns the payments that the bank booked on a day.
 func (tx *ReadTx) BankPaymentsOn(currency string, day time.Time) (payments []*BankPayment) {
-	tx.scan(bankDayKey(currency, day), nil, func(_, value []byte) bool {
-		p, found := tx.BankPayment(decodeUint("bank payment", value))
-		if !found {
-			corrupt("index of bank payments", errRow)
-		}
+	tx.eachBankPaymentOf(bankDayKey(currency, day), func(p *BankPayment) bool {
 		payments = append(payments, p)
 		return true
 	})
 	return payments
+}
+
+// BankPaymentOfRow returns the number of the payment that a ledger row books, 0 if there is none.
+func (tx *ReadTx) BankPaymentOfRow(row *LedgerRow) (number uint64) {
+	whole := &BankPayment{Currency: row.Currency, Day: row.BookedOn, Amount: row.Amount}
+	// A day can have thousands of payments, and only a divided one has another amount than its row.
+	for _, prefix := range []key{whole.dayKey(), bankDayKey(row.Currency, row.BookedOn)} {
+		tx.eachBankPaymentOf(prefix, func(p *BankPayment) bool {
+			if slices.ContainsFunc(p.Bookings(), func(share BankShare) bool { return share.Row == row.Number }) {
+				number = p.Number
+			}
+			return number == 0
+		})
+		if number != 0 {
+			break
+		}
+	}
+	return number
+}
+
+// eachBankPaymentOf calls fn for the payments below a prefix of the index of days, until it returns false.
+func (tx *ReadTx) eachBankPaymentOf(prefix key, fn func(*BankPayment) bool) {
+	tx.scan(prefix, nil, func(_, value []byte) bool {
+		p, found := tx.BankPayment(decodeUint("bank payment", value))
+		if !found {
+			corrupt("index of bank payments", errRow)
+		}
+		return fn(p)
+	})
 }
 
 func handPaymentKey(id registry.RegistrarID, currency string, amount money.Amount) key {

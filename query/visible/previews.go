@@ -68,10 +68,5 @@ func (v *View) OriginOfPayment(number uint64) (stands bool, bankPayment uint64) 
 	if !found || !v.seesAllTLDs() || !row.IsReversible() || isReversed {
 		return false, 0
 	}
-	for _, p := range v.tx.BankPaymentsOn(row.Currency, row.BookedOn) {
-		if slices.ContainsFunc(p.Bookings(), func(share store.BankShare) bool { return share.Row == number }) {
-			return true, p.Number
-		}
-	}
-	return true, 0
+	return true, v.tx.BankPaymentOfRow(row)
 }
