@@ -103,7 +103,7 @@ func (m *importer) yieldToZone(row, inZone *record) {
 	signers := signersText(d)
 	const differs = "its row has the %s %s, and the zone file has %s: the zone file counts, so correct it if the row is right"
 	list := func(what, inRow, inFile string) {
-		m.report(findingChoice, row, fmt.Sprint(differs, what, inFile == ""), fmt.Sprintf(differs, what, inRow, cmp.Or(inFile, "none")))
+		m.report(findingChoice, row, fmt.Sprint("the zone file differs in ", what, inFile == ""), fmt.Sprintf(differs, what, inRow, cmp.Or(inFile, "none")))
 	}
 	switch inFile := inZone.GetDomain(); {
 	case row.problem != "":

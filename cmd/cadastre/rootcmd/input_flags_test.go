@@ -62,7 +62,7 @@ func TestRepeatedFlagsThatDropNoFileAreTaken(t *testing.T) {
 func TestEveryFlagForAFileIsKnown(t *testing.T) {
 	mentionsFile := regexp.MustCompile(`\b(file|PEM)\b`)
 	// These write a file, take several, or only speak of one.
-	others := strings.Fields("account html names out output report results start storage stuck tag temp-dir tld trust-ca reference zone")
+	others := strings.Fields("account closing html names opening out output report results start storage stuck tag temp-dir tld trust-ca reference zone")
 	for path, cmd := range commandsByPath() {
 		check := func(flag *pflag.Flag) {
 			_, isGuarded := flag.Value.(*oneFile)
