@@ -39,6 +39,8 @@ func typedValues() map[string][]string {
 		"email": {"eva@mail.invalid", "eva", "evä@mail.invalid"}, "voice": {"+32.91234567", "12"},
 		"url": {"https://hooks.invalid/a", "http://hooks.invalid/", "https://user:word@hooks.invalid/"}, "networks": {"127.0.0.0/8", "nowhere"},
 		"addresses": {"10.1.2.3", "0.0.0.0"}, "contact": {"admin:holder-a", "admin:holder-b"}, "reference": {"R-2", "R-1"},
+		"from": {"2027-09-01", "1999-01-01"}, "until": {"2027-10-01", "2027-08-01"}, "class": {"gold", "No Class"},
+		"create_price": amounts, "renew_price": amounts, "restore_price": amounts,
 	}
 }
 
