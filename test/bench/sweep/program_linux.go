@@ -60,12 +60,11 @@ func (s *sweep) do(ctx context.Context, lines ...string) error {
 	return nil
 }
 
-// screen takes the output of a command, and notes its longest pause.
+// screen takes the messages of a command, and notes its longest pause.
 type screen struct {
 	mu      sync.Mutex
 	last    time.Time
 	silence time.Duration
-	bytes   int64
 	end     []byte
 }
 
@@ -74,34 +73,41 @@ func (s *screen) Write(p []byte) (int, error) {
 	defer s.mu.Unlock()
 	s.silence = max(s.silence, time.Since(s.last))
 	s.last = time.Now()
-	s.bytes += int64(len(p))
 	s.end = append(s.end, p...)
 	s.end = s.end[max(0, len(s.end)-messageBytes):]
 	return len(p), nil
 }
 
-// runAtTerminal runs the program with a terminal for its messages, where it shows its progress.
+// runAtTerminal runs the program with a terminal for its messages, where it shows its progress. Its
+// output goes into a file, since a command in a pipeline leaves the terminal to the others.
 func (s *sweep) runAtTerminal(ctx context.Context, f *figure, args []string) error {
 	reader, terminal, err := openTerminal()
 	if err != nil {
 		return fmt.Errorf("open a terminal: %w", err)
 	}
 	defer func() { _ = reader.Close() }() // only read
+	output, err := os.Create(s.path("output"))
+	if err != nil {
+		return errors.Join(err, terminal.Close())
+	}
 	shown := &screen{last: time.Now()}
 	var reading sync.WaitGroup
 	reading.Go(func() { _, _ = io.Copy(shown, reader) }) // a closed terminal ends with an error
 	command := s.program(ctx, args...)
-	command.Stdout = shown
+	command.Stdout = output
 	command.Stderr = terminal
 	runErr := command.Run()
-	closeErr := terminal.Close()
+	written, seekErr := output.Seek(0, io.SeekEnd)
+	closeErr := errors.Join(seekErr, output.Close(), terminal.Close())
 	reading.Wait()
-	if !hasDoneItsWork(command) {
+	// ICANN's tests, which `escrow verify` follows, object to each name in its expiry grace period.
+	hasFindings := bytes.Contains(shown.end, []byte("cadastre: findings: "))
+	if !hasDoneItsWork(command) && !hasFindings {
 		return fmt.Errorf("%w: %s", runErr, strings.Join(strings.Fields(string(shown.end)), " "))
 	}
 	f.command = command.ProcessState.UserTime() + command.ProcessState.SystemTime()
 	f.silence = max(shown.silence, time.Since(shown.last))
-	f.bytes = shown.bytes
+	f.bytes = written
 	return closeErr
 }
 
