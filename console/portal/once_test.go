@@ -111,7 +111,7 @@ func everyForm() []formCase {
 		{name + "/contacts", isSaved, onPage(shop+"/contacts", "Remove")},
 		{name + "/code", "Copy the code", onPage(shop+"/code", "Make a code")},
 		{name + "/code", "You have ended a transfer code", onPage(shop+"/code", "End the code")},
-		{name + "/transfer", "is rejected", func(w *world, c *client) servedForm {
+		{name + "/transfer", "You have rejected a transfer", func(w *world, c *client) servedForm {
 			w.Must(`nic domain_update {"name": "shop.example", "auth_info": `+someCode+`}`,
 				`reg-a domain_transfer_request {"name": "shop.example", "auth_proof": `+someCode+`}`)
 			return c.get(shop + "/transfer").form("Reject the transfer")
