@@ -79,14 +79,14 @@ func (e *yearExpectation) addInvoice(registrar string, net int) string {
 	return number
 }
 
-func (e *yearExpectation) closeMonth() {
+func (e *yearExpectation) closeMonth(sender string) {
 	for _, registrar := range slices.Sorted(maps.Keys(e.unbilled)) {
 		net, title := e.unbilled[registrar], "Invoice "
 		if net < 0 {
 			title = "Credit note "
 		}
 		if net != 0 && registrar != "house" {
-			e.addMail(registrar, title+e.addInvoice(registrar, net)+" from nic.test")
+			e.addMail(registrar, title+e.addInvoice(registrar, net)+" from "+sender)
 		}
 	}
 	clear(e.unbilled)

@@ -271,7 +271,11 @@ func (y *yearStory) closeMonth() {
 	y.closed = append(y.closed, month)
 	y.command([]string{"billing", "close", "--month", month}, "approved")
 	y.command([]string{"billing", "status"}, "until "+y.now.Format("2006-01")+" can be closed")
-	y.want.closeMonth()
+	sender := "nic.test" // release 0.3.0 names the domain of mail.from
+	if y.binary == program(y.t) {
+		sender = "Example Registry" // the site's name
+	}
+	y.want.closeMonth(sender)
 }
 
 // upgrade stops all nodes, and starts them with the present program. Staff use that program from now on.
