@@ -140,7 +140,7 @@ func (p *cutTrial) unsettle(fault unsteadyFault) (stop func()) {
 		others = append(others, p.ids[string(role)])
 	}
 	lose := func() error { return p.c.LosePackets(fault.percent, p.ids["L"], others...) }
-	mend := func() error { return p.c.ClosePorts() }
+	repair := func() error { return p.c.ClosePorts() }
 	p.t.Logf("fault %+v among %v", fault, p.ids)
 	p.faultAt = time.Now()
 	must(p.t, lose())
@@ -148,7 +148,7 @@ func (p *cutTrial) unsettle(fault unsteadyFault) (stop func()) {
 	var flapping sync.WaitGroup
 	flapping.Go(func() {
 		for i := 0; fault.flapsEvery > 0 && pause.For(ctx, fault.flapsEvery) == nil; i++ {
-			if err := []func() error{mend, lose}[i%2](); err != nil {
+			if err := []func() error{repair, lose}[i%2](); err != nil {
 				p.t.Error(err)
 			}
 		}
@@ -242,8 +242,8 @@ func (p *cutTrial) awaitChanges(needed int) (leader string) {
 	p.t.Helper()
 	running := slices.DeleteFunc(roles(len(p.ids)), func(role string) bool { return p.c.IsDown(p.ids[role]) })
 	var steady []string
-	patience := time.Until(p.faultAt.Add(longestPause + p.steadyFor))
-	must(p.t, eventually(p.t.Context(), patience, "changes", func(ctx context.Context) error {
+	timeout := time.Until(p.faultAt.Add(longestPause + p.steadyFor))
+	must(p.t, eventually(p.t.Context(), timeout, "changes", func(ctx context.Context) error {
 		steady = slices.DeleteFunc(slices.Clone(running), func(role string) bool { return !p.history.isSteady(p.ids[role], p.faultAt, p.steadyFor) })
 		if len(steady) < needed {
 			return fmt.Errorf("they go only through %v", steady)
