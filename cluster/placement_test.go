@@ -237,9 +237,15 @@ func TestLeaderGoesWhereItsMajorityIsNear(t *testing.T) {
 		r.trips, r.handsOver = trips[id], true
 	}
 	c.group.mu.Unlock()
-	for id, n := range c.nodes {
-		n.server.SetPlacement(PlacementSettings{Site: "site of " + id, MoveAfter: moveAfter})
-		clustertest.Background(t, "placement of "+id, n.server.RunPlacement)
+	// n1 and n2 are equally well placed, so the first of them that the leader finds in contact wins.
+	for _, id := range []string{"n1", "n2", "n3"} {
+		server := c.nodes[id].server
+		server.SetPlacement(PlacementSettings{Site: "site of " + id, MoveAfter: moveAfter})
+		clustertest.Background(t, "placement of "+id, server.RunPlacement)
+		clustertest.Eventually(t, id+" is in contact with both others", func() bool {
+			report := server.placement.contacts.Load()
+			return report != nil && len(report.contacts.GetInContact()) == 2
+		})
 	}
 	leads := func(id string) func() bool { return c.rafts[id].IsLeader }
 	follows := func(id string, order ...string) func() bool {
