@@ -35,10 +35,47 @@ const (
 	maxDirectoryBytes = 8 << 20
 )
 
-// partLimit bounds a part. Its size is known beforehand, so a part far beyond it is refused at once.
-type partLimit struct {
-	bytes    uint64
-	elements int
+// partLimit bounds a part.
+type partLimit struct{ bytes, elements uint64 }
+
+// check refuses a part before it is decoded, since decoding up to the limit would take seconds.
+func (l partLimit) check(part *zip.File) error {
+	if part.UncompressedSize64 > l.bytes {
+		return limitError{fmt.Errorf("%.80s unpacks to more than %d MiB, which is the limit: save the sheet as CSV", part.Name, l.bytes>>20)}
+	}
+	if part.UncompressedSize64 <= l.elements {
+		return nil
+	}
+	content, err := part.Open()
+	if err != nil {
+		return err
+	}
+	defer func() { _ = content.Close() }() // only read
+	var counter elementCounter
+	if _, err := io.Copy(&counter, content); err != nil {
+		return err
+	}
+	if counter.elements > l.elements {
+		return limitError{fmt.Errorf("%.80s has more than %d elements, which is the limit: save the sheet as CSV", part.Name, l.elements)}
+	}
+	return nil
+}
+
+// elementCounter counts the tags that are no end tags. A comment or a declaration counts too.
+type elementCounter struct {
+	elements uint64
+	previous byte
+}
+
+// Write implements io.Writer.
+func (c *elementCounter) Write(text []byte) (int, error) {
+	for _, b := range text {
+		if c.previous == '<' && b != '/' {
+			c.elements++
+		}
+		c.previous = b
+	}
+	return len(text), nil
 }
 
 // sheetLimit adds nothing to the limits of the workbook, since a sheet is read one row at a time.
@@ -73,19 +110,18 @@ func readDirectory(file *os.File) (*zip.Reader, error) {
 // limitError is a refusal because of a limit, which is no damage.
 type limitError struct{ error }
 
-// boundedTokens reads XML within maxCellBytes, maxDepth and a number of elements.
+// boundedTokens reads XML within maxCellBytes and maxDepth.
 type boundedTokens struct {
 	name    string
 	from    *bufio.Reader
 	decoder *xml.Decoder
 	// bytes were read since the last token outside a cell. cellDepth is that of the open cell, or 0.
 	bytes, depth, cellDepth int
-	elements, maxElements   int
 }
 
 // newDecoder returns one for the part of that name.
-func newDecoder(name string, content io.Reader, maxElements int) *xml.Decoder {
-	b := &boundedTokens{name: name, from: bufio.NewReader(content), maxElements: maxElements}
+func newDecoder(name string, content io.Reader) *xml.Decoder {
+	b := &boundedTokens{name: name, from: bufio.NewReader(content)}
 	b.decoder = xml.NewDecoder(b)
 	return xml.NewTokenDecoder(b)
 }
@@ -111,9 +147,6 @@ func (b *boundedTokens) Token() (xml.Token, error) {
 	case xml.StartElement:
 		if b.depth++; b.depth > maxDepth {
 			return nil, limitError{fmt.Errorf("%.80s is nested more than %d deep, which is the limit: save the sheet as CSV", b.name, maxDepth)}
-		}
-		if b.elements++; b.elements > b.maxElements {
-			return nil, limitError{fmt.Errorf("%.80s has more than %d elements, which is the limit: save the sheet as CSV", b.name, b.maxElements)}
 		}
 		if b.cellDepth == 0 && (token.Name.Local == "c" || token.Name.Local == "si") {
 			b.cellDepth = b.depth

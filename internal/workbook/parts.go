@@ -39,20 +39,19 @@ func (p parts) open(name string, limit partLimit) (io.ReadCloser, error) {
 	if part == nil {
 		return nil, fmt.Errorf("it lacks %s", name)
 	}
-	if part.UncompressedSize64 > limit.bytes {
-		return nil, limitError{fmt.Errorf("%.80s unpacks to more than %d MiB, which is the limit: save the sheet as CSV", name, limit.bytes>>20)}
+	if err := limit.check(part); err != nil {
+		return nil, err
 	}
 	return part.Open()
 }
 
 func (p parts) decode(name string, into any) error {
-	limit := partLimit{maxWholePartBytes, maxWholePartElements}
-	content, err := p.open(name, limit)
+	content, err := p.open(name, partLimit{maxWholePartBytes, maxWholePartElements})
 	if err != nil {
 		return damaged(err)
 	}
 	defer func() { _ = content.Close() }() // only read
-	err = newDecoder(name, content, limit.elements).Decode(into)
+	err = newDecoder(name, content).Decode(into)
 	if err != nil {
 		return damaged(err)
 	}
@@ -69,7 +68,7 @@ func (p parts) eachToken(ctx context.Context, name string, limit partLimit, fn f
 		return damaged(err)
 	}
 	defer func() { _ = content.Close() }() // only read
-	decoder := newDecoder(name, content, limit.elements)
+	decoder := newDecoder(name, content)
 	for ctx.Err() == nil {
 		token, err := decoder.Token()
 		if errors.Is(err, io.EOF) {
