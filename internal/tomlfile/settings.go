@@ -25,6 +25,9 @@ func SettingsOf(value any) (Settings, error) {
 
 // ParseSettings returns the settings of a document.
 func ParseSettings(text string) (Settings, error) {
+	if err := checkKeyLengths([]byte(text)); err != nil {
+		return nil, err
+	}
 	var tables map[string]any
 	if err := toml.Unmarshal([]byte(text), &tables); err != nil {
 		return nil, err

@@ -2,6 +2,7 @@
 package tomlfile
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -12,9 +13,6 @@ import (
 
 	"cadastre/internal/textfile"
 )
-
-// maxBytes bounds a document. The TOML library can take 200 times as much memory.
-const maxBytes = 1 << 20
 
 // Decode decodes a document in which every key must be known. Its errors have the name of the
 // document, the line and the key.
@@ -34,7 +32,14 @@ func Decode(from io.Reader, name string, into any) error {
 }
 
 func decode(from io.Reader, into any) error {
-	return toml.NewDecoder(from).DisallowUnknownFields().EnableUnmarshalerInterface().Decode(into)
+	text, err := io.ReadAll(from)
+	if err != nil {
+		return err
+	}
+	if err := checkKeyLengths(text); err != nil {
+		return err
+	}
+	return toml.NewDecoder(bytes.NewReader(text)).DisallowUnknownFields().EnableUnmarshalerInterface().Decode(into)
 }
 
 // describe rewords an error of the TOML library for the author of the document. line and column are

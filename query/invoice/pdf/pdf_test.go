@@ -116,3 +116,14 @@ func TestOtherScripts(t *testing.T) {
 		t.Errorf("the text is %q", text)
 	}
 }
+
+// BenchmarkPrint prints a customer's invoice, as a month's archive does many times.
+func BenchmarkPrint(b *testing.B) {
+	printer := pdf.NewPrinter()
+	d := sample("Anna de Vries", 2)
+	for b.Loop() {
+		if _, _, err := printer.Print(d); err != nil {
+			b.Fatal(err)
+		}
+	}
+}
