@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
@@ -113,6 +114,18 @@ func TestRedemptionWaitsForTheRegistrar(t *testing.T) {
 			s.wantPurgeOfKeptAt(lastDay)
 		})
 	}
+}
+
+// Each daily look adds a version, and the deletion has to be found behind them.
+func TestDeletionIsRememberedAfterYearsOfWaiting(t *testing.T) {
+	s, lastDay := newLapsingScenario(t)
+	s.wait(days(11))
+	s.do(suspendA)
+	s.wait(days(3 * 365))
+	s.view(func(tx *store.ReadTx) {
+		kept, _ := tx.Domain("kept.example")
+		want(s, "knows the day that it missed", core.MissedDeadline(tx, kept).Equal(lastDay), true)
+	})
 }
 
 // A create purges a name whose time is over without waiting for the tick.

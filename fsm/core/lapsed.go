@@ -62,16 +62,23 @@ func WasDeletedOnSite(tx *store.ReadTx, d *registry.Domain) bool {
 }
 
 // MaxWaitingVersions is how many versions back the deletion of a name is looked for. A deleted name
-// can wait for the bank's statements, and each check of it adds a version. The limit covers over 15
-// years of such waiting.
-const MaxWaitingVersions = 1000
+// can wait for the bank's statements or for its registrar, and each check of it adds a version. The
+// limit covers over 15 years of daily checks.
+const MaxWaitingVersions = 6000
+
+// maxVersionsAtLevel11 is MaxWaitingVersions below registry.LevelAwaitsRegistrar, where no check is daily.
+const maxVersionsAtLevel11 = 1000
 
 // maxVersionsSinceDeletion returns how far back the deletion of a name is looked for.
 func maxVersionsSinceDeletion(tx *store.ReadTx) int {
-	if tx.FeatureLevel() < registry.LevelRedemptionAwaitsBooks {
+	switch level := tx.FeatureLevel(); {
+	case level < registry.LevelRedemptionAwaitsBooks:
 		return MaxLaterVersions
+	case level < registry.LevelAwaitsRegistrar:
+		return maxVersionsAtLevel11
+	default:
+		return MaxWaitingVersions
 	}
-	return MaxWaitingVersions
 }
 
 // lastDeletion returns the name as it was before its deletion, and the first version in which it is
