@@ -95,8 +95,10 @@ func (s *Service) paymentRequests(ctx context.Context, tx *store.ReadTx, req *cl
 		return nil, err
 	}
 	list := []invoice.PaymentRequest{}
-	for _, p := range requests {
-		list = append(list, invoice.RequestOf(tx, p))
-	}
+	tx.InOrder(func(tx *store.ReadTx) {
+		for _, p := range requests {
+			list = append(list, invoice.RequestOf(tx, p))
+		}
+	})
 	return list, ctx.Err()
 }

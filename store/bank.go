@@ -239,9 +239,11 @@ func (tx *ReadTx) ReportedAs(reference string) (number uint64, found bool) {
 
 // BankPaymentsOn returns the payments that the bank booked on a day.
 func (tx *ReadTx) BankPaymentsOn(currency string, day time.Time) (payments []*BankPayment) {
-	tx.eachBankPaymentOf(bankDayKey(currency, day), func(p *BankPayment) bool {
-		payments = append(payments, p)
-		return true
+	tx.InOrder(func(tx *ReadTx) {
+		tx.eachBankPaymentOf(bankDayKey(currency, day), func(p *BankPayment) bool {
+			payments = append(payments, p)
+			return true
+		})
 	})
 	return payments
 }
@@ -314,11 +316,13 @@ func (tx *ReadTx) CountWaitingPayments() int {
 // BankPaymentsAfter calls fn for the payments with higher numbers than number, until fn returns
 // false.
 func (tx *ReadTx) BankPaymentsAfter(number uint64, onlyWaiting bool, fn func(*BankPayment) bool) {
-	from := tableBankPayment
-	if onlyWaiting {
-		from = tableBankWaiting
+	if !onlyWaiting {
+		tx.scan(tableBankPayment.key(), tableBankPayment.key().uint(number+1), func(_, value []byte) bool {
+			return fn(new(readValue("bank payment", value, bankPaymentFields)))
+		})
+		return
 	}
-	tx.scan(from.key(), from.key().uint(number+1), func(rest, _ []byte) bool {
+	tx.scan(tableBankWaiting.key(), tableBankWaiting.key().uint(number+1), func(rest, _ []byte) bool {
 		p, found := tx.BankPayment(decodeUint("bank payment", rest))
 		if !found {
 			corrupt("index of bank payments", errRow)

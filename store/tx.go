@@ -150,15 +150,8 @@ func (tx *ReadTx) scanStoredBack(prefix, lower, upper key, fn func(rest, value [
 	if tx.hasNoRows(prefix) {
 		return
 	}
-	iter, err := newIter(tx.source, lower, upper)
-	if err != nil {
-		panic(fault("scan", err))
-	}
-	defer func() {
-		if err := iter.Close(); err != nil {
-			panic(fault("scan", err))
-		}
-	}()
+	iter := openRange(tx.source, lower, upper)
+	defer closeRange(tx.source, iter, lower)
 	valid := iter.Last()
 	for _, k := range slices.Backward(tx.unwrittenIn(lower, upper)) {
 		for ; valid && string(iter.Key()) >= k; valid = iter.Prev() {
@@ -204,17 +197,12 @@ func (tx *ReadTx) scanStored(prefix, lower, upper key, fn func(rest, value []byt
 	if tx.hasNoRows(prefix) {
 		return
 	}
-	iter, err := newIter(tx.source, lower, upper)
-	if err != nil {
-		panic(fault("scan", err))
-	}
+	iter := openRange(tx.source, lower, upper)
 	defer func() {
 		if tx.passed != nil {
 			tx.passed(iter, lower, upper)
 		}
-		if err := iter.Close(); err != nil {
-			panic(fault("scan", err))
-		}
+		closeRange(tx.source, iter, lower)
 	}()
 	unwritten := tx.unwrittenIn(lower, upper)
 	valid := iter.First()

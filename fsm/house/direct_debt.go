@@ -2,6 +2,7 @@ package house
 
 import (
 	"slices"
+	"time"
 
 	"cadastre/fsm/billing"
 	"cadastre/fsm/core"
@@ -200,14 +201,20 @@ func leftOf(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerR
 // quotedWithOthers returns the sum of the payments that quote p, but are booked to another request of the same customer.
 func quotedWithOthers(tx *store.ReadTx, p *registry.PaymentRequest) (sum money.Amount) {
 	account := store.CreditAccount(p.CustomerNumber)
+	var day time.Time
+	var ofDay []*store.BankPayment // thousands, and a customer's rows of one day follow each other
 	for _, row := range tx.AccountRowsSince(account, p.CreatedAt) {
 		if row.Kind != store.LedgerCustomerPayment || row.To != account || row.Request == p.Reference {
 			continue
 		}
+		if arrival := arrivalOf(tx, row); ofDay == nil || !arrival.Equal(day) {
+			day = arrival
+			ofDay = tx.BankPaymentsOn(p.Currency, day)
+		}
 		quotesBoth := func(payment *store.BankPayment) bool {
 			return payment.Request == row.Request && slices.Contains(payment.Quoted, p.Reference)
 		}
-		if slices.ContainsFunc(tx.BankPaymentsOn(p.Currency, arrivalOf(tx, row)), quotesBoth) {
+		if slices.ContainsFunc(ofDay, quotesBoth) {
 			sum = sum.Plus(row.Amount)
 		}
 	}

@@ -38,7 +38,7 @@ type export struct {
 // registrar id, or all registrars if id is empty.
 func Export(ctx context.Context, tx *store.ReadTx, what string, month registry.Month, id registry.RegistrarID, w io.Writer) error {
 	out := listing.NewCSV(w)
-	e := &export{ctx: ctx, tx: tx, only: id, write: out.Write, booked: map[account]*bookings{}, numbers: map[uint64]string{}}
+	e := &export{ctx: ctx, only: id, write: out.Write, booked: map[account]*bookings{}, numbers: map[uint64]string{}}
 	run := map[string]func(){
 		"lines": func() { e.lines(isRevenue) }, "gifts": func() { e.lines(isGift) },
 		"balances": e.balances, "revenue": e.revenue, "rows": e.rows, "tax": e.taxes, "direct": e.directSales,
@@ -50,7 +50,10 @@ func Export(ctx context.Context, tx *store.ReadTx, what string, month registry.M
 	if e.closed, isClosed = tx.ClosedMonth(month); !isClosed {
 		return errNotClosed(month)
 	}
-	run()
+	tx.InOrder(func(tx *store.ReadTx) {
+		e.tx = tx
+		run()
+	})
 	if e.err != nil {
 		return e.err
 	}

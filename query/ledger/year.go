@@ -116,13 +116,15 @@ func Year(ctx context.Context, tx *store.ReadTx, last registry.Month) (*YearRepo
 		}
 	}
 	t := &yearTally{calendar: calendar, first: first, begin: calendar.Begin(first), end: calendar.End(last), cells: map[yearCell]*yearSums{}}
-	tx.Before(t.begin).EachDomainVersions("", func(versions store.Life) bool {
-		t.countDomain(versions)
-		return ctx.Err() == nil
-	})
-	tx.LedgerBetween(t.begin, t.end, func(row *store.LedgerRow) bool {
-		t.countRow(row, SaleOf(tx, row))
-		return ctx.Err() == nil
+	tx.InOrder(func(tx *store.ReadTx) {
+		tx.Before(t.begin).EachDomainVersions("", func(versions store.Life) bool {
+			t.countDomain(versions)
+			return ctx.Err() == nil
+		})
+		tx.LedgerBetween(t.begin, t.end, func(row *store.LedgerRow) bool {
+			t.countRow(row, SaleOf(tx, row))
+			return ctx.Err() == nil
+		})
 	})
 	r := t.report(min(last, present))
 	r.From = first.String()

@@ -52,10 +52,12 @@ type Row struct {
 func (f *Filter) EachIn(ctx context.Context, tx *store.ReadTx, part *Part, fn func(*Row) bool) (stoppedAt string, err error) {
 	w := &walk{ctx: ctx, Part: part}
 	var row Row
-	err = f.each(tx, w, func(o *store.Outline) bool {
-		row = f.rowOf(tx, o)
-		row.Place = string(w.place)
-		return fn(&row)
+	tx.InOrder(func(inOrder *store.ReadTx) {
+		err = f.each(tx, w, func(o *store.Outline) bool {
+			row = f.rowOf(inOrder, o)
+			row.Place = string(w.place)
+			return fn(&row)
+		})
 	})
 	if !w.isStopped {
 		return "", err

@@ -110,7 +110,8 @@ func Write(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writer) error
 	case Abuse:
 		return writeAbuse(tx, r, w)
 	}
-	return writeTransactions(ctx, tx, r, end, w)
+	tx.InOrder(func(tx *store.ReadTx) { err = writeTransactions(ctx, tx, r, end, w) })
+	return err
 }
 
 // end returns the instant before which the report of a TLD ends.

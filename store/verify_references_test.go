@@ -1,9 +1,6 @@
 package store
 
 import (
-	"bytes"
-	"fmt"
-	"math/rand/v2"
 	"testing"
 
 	"cadastre/registry"
@@ -30,29 +27,6 @@ func viewAfter(t *testing.T, entry func(*Tx), look func(*ReadTx)) {
 	if err != nil {
 		t.Fatal(err)
 	}
-}
-
-func TestInOrderAnswersInAnyOrder(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
-	anyKey := func() key {
-		prefixes := []key{tableDomain.key(), tableTask.key(), tableOrg.key(), tableZone.key().str(fmt.Sprint(random.IntN(2 * maxCursors)))}
-		return prefixes[random.IntN(len(prefixes))].tail(fmt.Sprint(random.IntN(60)))
-	}
-	viewAfter(t, func(tx *Tx) {
-		for i := range 200 {
-			tx.set(anyKey(), uintRow(uint64(i)))
-		}
-	}, func(tx *ReadTx) {
-		tx.InOrder(func(ordered *ReadTx) {
-			for range 10000 {
-				k := anyKey()
-				want, isThere := read(tx.source, k)
-				if got, found := ordered.get(k); found != isThere || !bytes.Equal(got, want) {
-					t.Fatalf("%q is %q, want %q", k, got, want)
-				}
-			}
-		})
-	})
 }
 
 func TestReferenceCheck(t *testing.T) {

@@ -5,8 +5,6 @@ import (
 	"io"
 
 	"github.com/cockroachdb/pebble/v2"
-
-	"cadastre/registry"
 )
 
 // maxCursors bounds the iterators of InOrder, each of which holds some blocks in memory.
@@ -15,16 +13,16 @@ const maxCursors = 64
 // stepsBeforeSeek is how many rows a cursor steps over before it seeks, which takes about as long.
 const stepsBeforeSeek = 8
 
-// InOrder runs fn with another view of the same state, for one goroutine that looks up objects and
-// published names mostly in the order of their keys. A lookup then costs a step of an iterator, which
-// makes a walk with lookups a merge join. The view leaves the row cache alone. Use it instead of seeking
-// with an iterator, which forgets the error of a read at its next seek.
+// InOrder runs fn with another view of the same state, for one goroutine that makes many lookups
+// and short scans, mostly in the order of their keys. Each then moves an iterator instead of making
+// one, so a walk with lookups is a merge join. The view leaves the row cache alone. Use it instead of
+// seeking with an iterator, which forgets the error of a read at its next seek.
 func (tx *ReadTx) InOrder(fn func(tx *ReadTx)) {
 	if tx.cache != nil { // not all rows of a transaction are in its source
 		fn(tx)
 		return
 	}
-	src := &orderedSource{Reader: tx.source.(pebble.Reader), cursors: map[string]*orderedCursor{}}
+	src := &orderedSource{Reader: tx.source.(pebble.Reader), cursors: map[string]*orderedCursor{}, spare: map[table]*pebble.Iterator{}}
 	defer src.closeCursors()
 	fn(&ReadTx{
 		source: src, dirty: tx.dirty, requests: tx.requests, passed: tx.passed, maxBound: tx.maxBound,
@@ -36,6 +34,35 @@ func (tx *ReadTx) InOrder(fn func(tx *ReadTx)) {
 type orderedSource struct {
 	pebble.Reader
 	cursors map[string]*orderedCursor
+	// spare has, for each table, the iterator of a scan that has ended.
+	spare map[table]*pebble.Iterator
+}
+
+// openRange returns an iterator for a scan within one table. It must be given to closeRange.
+func openRange(src source, lower, upper key) *pebble.Iterator {
+	if ordered, isOrdered := src.(*orderedSource); isOrdered && len(lower) > 0 {
+		if iter := ordered.spare[table(lower[0])]; iter != nil {
+			delete(ordered.spare, table(lower[0]))
+			iter.SetBounds(lower, upper)
+			iter.ResetStats()
+			return iter
+		}
+	}
+	iter, err := newIter(src, lower, upper)
+	if err != nil {
+		panic(fault("scan", err))
+	}
+	return iter
+}
+
+// closeRange ends a scan, and raises the error that it has met.
+func closeRange(src source, iter *pebble.Iterator, lower key) {
+	ordered, isOrdered := src.(*orderedSource)
+	if isOrdered && len(lower) > 0 && iter.Error() == nil && ordered.spare[table(lower[0])] == nil {
+		ordered.spare[table(lower[0])] = iter
+	} else if err := iter.Close(); err != nil {
+		panic(fault("scan", err))
+	}
 }
 
 // orderedCursor is an iterator that is positioned at the first row at or after the key sought.
@@ -44,18 +71,15 @@ type orderedCursor struct {
 	sought []byte
 }
 
-// cursorPrefix returns the prefix that k shares with the other keys of its cursor, or nil if k is
-// looked up without a cursor.
+// cursorPrefix returns the prefix that k shares with the other keys of its cursor.
 func cursorPrefix(k []byte) []byte {
 	switch table(k[0]) {
-	case tableDomain, tableHost, tableContact, tablePaymentRequest, tableBacklogCount:
-		return k[:1]
 	case tableTask: // the same few tasks are looked up for each object
 		return k[:min(2, len(k))]
 	case tableZone:
 		return k[:bytes.IndexByte(k, separator)+1]
 	default:
-		return nil
+		return k[:1]
 	}
 }
 
@@ -109,31 +133,7 @@ func (s *orderedSource) closeCursors() {
 	for _, c := range s.cursors {
 		_ = c.rows.Close() // Get has returned its error
 	}
-}
-
-// walk is walkFrom for a whole table.
-func (tx *ReadTx) walk(t table, fn func(rest, value []byte) bool) { tx.walkFrom(t.key(), t.key(), fn) }
-
-// walkFrom is like scan, but makes no copies where it can: the arguments of fn are valid only until
-// fn returns.
-func (tx *ReadTx) walkFrom(prefix, start key, fn func(rest, value []byte) bool) {
-	switch {
-	case tx.cache != nil || isArchived(table(prefix[0])):
-		tx.scan(prefix, start, fn)
-	case !tx.hasNoRows(prefix):
-		tx.eachStoredRowIn(start, prefixEnd(prefix), func(k, value []byte) bool { return fn(k[len(prefix):], value) })
+	for _, iter := range s.spare {
+		_ = iter.Close() // it has met no error
 	}
-}
-
-// WalkDomains is like EachDomain, but reuses the domain and its slices for the next call of fn, so
-// the caller must keep neither.
-func (tx *ReadTx) WalkDomains(fn func(*registry.Domain) bool) {
-	d := &registry.Domain{}
-	tx.walk(tableDomain, func(_, value []byte) bool { return fn(decodeDomainInto(d, value)) })
-}
-
-func decodeDomainInto(d *registry.Domain, value []byte) *registry.Domain {
-	*d = registry.Domain{Contacts: d.Contacts[:0], NameServers: d.NameServers[:0], Graces: d.Graces[:0], DS: d.DS[:0]}
-	readTextRow("domain", value, d, domainFields)
-	return d
 }
