@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,6 +17,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/internal/gcpace"
 	"cadastre/query/invoice"
 	"cadastre/query/invoice/pdf"
 )
@@ -70,6 +72,7 @@ func invoiceRows(list []invoice.Invoice) [][]string {
 }
 
 func writeFiles(ctx context.Context, a *cli.App, client *cli.Client, request *clusterpb.BillingRequest, dir string) ([]invoice.Invoice, error) {
+	defer gcpace.Start(math.MaxInt64)() // each PDF leaves megabytes of garbage in a small heap
 	bar := a.NewProgressBar()
 	defer bar.End()
 	total := 0
