@@ -16,7 +16,7 @@ import (
 const (
 	// activityAfter is how long a command runs before it shows that it is at work. From then on it
 	// does so whenever it has been silent for activityStep.
-	activityAfter, activityStep = 2 * time.Second, 500 * time.Millisecond
+	activityAfter, activityStep = time.Second, 500 * time.Millisecond
 	// usualColumns is the width of a terminal that tells none.
 	usualColumns = 80
 	// maxLineBytes bounds what is kept of an unfinished line.

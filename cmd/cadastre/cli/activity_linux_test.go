@@ -38,7 +38,7 @@ func TestActivityDisturbsNothing(t *testing.T) {
 		got := atTerminal(t, func(a *App) error {
 			began := time.Now().Add(time.Hour) // so that all output counts as long ago
 			act := a.watchStreams("job", began)
-			act.draw(began.Add(time.Second))
+			act.draw(began.Add(activityAfter / 2))
 			c.run(a, func() { act.draw(act.began.Add(5 * time.Second)) })
 			a.HideActivity()
 			return nil
