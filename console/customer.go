@@ -41,6 +41,7 @@ type customerPage struct {
 func showCustomer(req *request) error {
 	var h head
 	var sections []recordSection
+	req.readsManyRows = true
 	err := req.readVisible(func(v *visible.View) error {
 		p := &customerPage{request: req, v: v}
 		if err := p.load(); err != nil {

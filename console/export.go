@@ -31,6 +31,7 @@ func (req *request) export(l *list, ending string) error {
 		return &registry.Error{Code: registry.CodeOverloaded, Reason: "Too many exports are under way. Try again when one has ended"}
 	}
 	defer req.server.exports.Release(req.Registrar)
+	req.readsManyRows = true
 	b, err := req.readToExport(l, "")
 	if err != nil {
 		return err

@@ -63,12 +63,15 @@ func messageText(tz timeZone, m *visible.Message, text string) string {
 			words[i] = tz.minute(at) + word[len(instant):]
 		}
 	}
-	return strings.NewReplacer(
-		"; this is what it was like before", "; the XML has the record before the change",
-		"; this is what it is like now", "; the XML has the record after the change",
-		" in udrp case ", " in UDRP case ", " in urs case ", " in URS case ",
-	).Replace(strings.Join(words, " "))
+	return messageWords.Replace(strings.Join(words, " "))
 }
+
+// messageWords has what people read in place of some words of a poll message.
+var messageWords = strings.NewReplacer(
+	"; this is what it was like before", "; the XML has the record before the change",
+	"; this is what it is like now", "; the XML has the record after the change",
+	" in udrp case ", " in UDRP case ", " in urs case ", " in URS case ",
+)
 
 func registrarMessages(req *request, r *registry.Registrar) (*list, error) {
 	l := &list{

@@ -45,12 +45,20 @@ type request struct {
 	visibleTo *visible.Viewer
 	// entries has the values that readFields has read, by the names of their fields.
 	entries map[string]string
+	// readsManyRows is set by a page that looks up something for each of thousands of rows.
+	readsManyRows bool
 }
 
 // view runs read in a read transaction on the node's state. read must not call view again, nor
 // render, nor any method of req.admin.
 func (req *request) view(read func(tx *store.ReadTx) error) error {
-	return req.server.cfg.State.View(read)
+	if !req.readsManyRows {
+		return req.server.cfg.State.View(read)
+	}
+	return req.server.cfg.State.View(func(tx *store.ReadTx) (err error) {
+		tx.InOrder(func(tx *store.ReadTx) { err = read(tx) })
+		return err
+	})
 }
 
 // path returns what a wildcard of the route has matched.

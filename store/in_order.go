@@ -26,7 +26,7 @@ func (tx *ReadTx) InOrder(fn func(tx *ReadTx)) {
 	defer src.closeCursors()
 	fn(&ReadTx{
 		source: src, dirty: tx.dirty, requests: tx.requests, passed: tx.passed, maxBound: tx.maxBound,
-		tlds: tx.tlds, registrars: tx.registrars, meta: unsharedRows(),
+		tlds: tx.tlds, registrars: tx.registrars, meta: unsharedRows(), summaries: tx.summaries, changeIndex: tx.changeIndex,
 	})
 }
 
@@ -56,9 +56,11 @@ func openRange(src source, lower, upper key) *pebble.Iterator {
 }
 
 // closeRange ends a scan, and raises the error that it has met.
-func closeRange(src source, iter *pebble.Iterator, lower key) {
+func closeRange(src source, iter *pebble.Iterator, lower, upper key) {
 	ordered, isOrdered := src.(*orderedSource)
-	if isOrdered && len(lower) > 0 && iter.Error() == nil && ordered.spare[table(lower[0])] == nil {
+	// To move an iterator, Pebble relies on bounds that were in order.
+	isReusable := isOrdered && len(lower) > 0 && bytes.Compare(lower, upper) < 0 && iter.Error() == nil
+	if isReusable && ordered.spare[table(lower[0])] == nil {
 		ordered.spare[table(lower[0])] = iter
 	} else if err := iter.Close(); err != nil {
 		panic(fault("scan", err))

@@ -43,6 +43,9 @@ func TestInOrderScansLikeAView(t *testing.T) {
 		scanSome = func(depth int) {
 			k := anyKey(random)
 			prefix := k[:1+random.IntN(2)]
+			if random.IntN(10) == 0 {
+				tx.scan(prefix, prefixEnd(prefix), func(_, _ []byte) bool { panic("a row beyond its prefix") })
+			}
 			visit := func(rest, value []byte) bool {
 				if depth < 2 && random.IntN(8) == 0 {
 					scanSome(depth + 1)

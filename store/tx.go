@@ -151,7 +151,7 @@ func (tx *ReadTx) scanStoredBack(prefix, lower, upper key, fn func(rest, value [
 		return
 	}
 	iter := openRange(tx.source, lower, upper)
-	defer closeRange(tx.source, iter, lower)
+	defer closeRange(tx.source, iter, lower, upper)
 	valid := iter.Last()
 	for _, k := range slices.Backward(tx.unwrittenIn(lower, upper)) {
 		for ; valid && string(iter.Key()) >= k; valid = iter.Prev() {
@@ -202,7 +202,7 @@ func (tx *ReadTx) scanStored(prefix, lower, upper key, fn func(rest, value []byt
 		if tx.passed != nil {
 			tx.passed(iter, lower, upper)
 		}
-		closeRange(tx.source, iter, lower)
+		closeRange(tx.source, iter, lower, upper)
 	}()
 	unwritten := tx.unwrittenIn(lower, upper)
 	valid := iter.First()
