@@ -1,4 +1,6 @@
 // Package tomlfile reads documents in TOML that people write.
+//
+// Start with tomlfile.go.
 package tomlfile
 
 import (
