@@ -112,7 +112,7 @@ func (req *request) invoiceRow(v *visible.View, i *store.Invoice, open invoice.O
 	}
 	buyer := cell{Text: s.Registrar}
 	if i.Direct != nil {
-		buyer = cell{Text: "A direct customer", Value: s.Registrar, Customer: v.WhoBought(i)}
+		buyer = cell{Text: "A direct customer", Value: s.Registrar, Customer: func(v *visible.View) visible.Who { return v.WhoBought(i) }}
 		if number := v.CustomerOfRequest(i.Direct.Request); number != 0 {
 			buyer.Text, buyer.URL = fmt.Sprint("Customer ", number), customerAddress(number)
 		}

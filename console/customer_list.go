@@ -67,9 +67,15 @@ func (req *request) customerRow(v *visible.View, number uint64) row {
 		domains += " and more"
 	}
 	return row{Cursor: fmt.Sprint(number), Cells: []cell{
-		{Text: fmt.Sprint("Customer ", number), URL: customerAddress(number), Customer: v.WhoIsCustomer(number)}, {Text: fmt.Sprint(number)},
-		{Text: domains}, {Text: upperFirst(v.MoneyOfCustomer(number))}, {Links: register},
+		customerCell(number), {Text: fmt.Sprint(number)}, {Text: domains}, {Text: upperFirst(v.MoneyOfCustomer(number))}, {Links: register},
 	}}
+}
+
+func customerCell(number uint64) cell {
+	return cell{
+		Text: fmt.Sprint("Customer ", number), URL: customerAddress(number),
+		Customer: func(v *visible.View) visible.Who { return v.WhoIsCustomer(number) },
+	}
 }
 
 // registrationFor links to the form that registers a further name for a contact.

@@ -87,8 +87,8 @@ type cell struct {
 	Blank bool
 	// IsMessage marks a refusal, a finding or another message of the program; see words.go.
 	IsMessage bool
-	// Customer, if set, takes the place of Text on the page of a list; see nameCustomers.
-	Customer visible.Who
+	// Customer, if set, finds the name that takes the place of Text on the page of a list; see nameCustomers.
+	Customer func(*visible.View) visible.Who
 	// Links are shown in place of a Text: what can be done with the row.
 	Links []link
 }

@@ -49,7 +49,7 @@ func (req *request) nameRegistrars(l *list, isDownload bool) error {
 			c.Text, c.Value, c.Class = name, id, ""
 		}
 		if isDownload {
-			r.Cells = append(r.Cells, cell{Text: cmp.Or(names[id], id)})
+			r.Cells = slices.Concat(r.Cells, []cell{{Text: cmp.Or(names[id], id)}}) // append would double each row of a sorted list
 		}
 		return r
 	}
@@ -68,18 +68,21 @@ func (req *request) nameRegistrars(l *list, isDownload bool) error {
 // The exported values stay as they are.
 func (req *request) nameCustomers(l *list, rows []row) error {
 	var cells []*cell
-	var all []visible.Who
 	for _, r := range rows {
 		for i := range r.Cells {
-			if c := &r.Cells[i]; c.Customer != (visible.Who{}) {
-				cells, all = append(cells, c), append(all, c.Customer)
+			if c := &r.Cells[i]; c.Customer != nil {
+				cells = append(cells, c)
 			}
 		}
 	}
-	if len(all) == 0 {
+	if len(cells) == 0 {
 		return nil
 	}
 	return req.readVisible(func(v *visible.View) error {
+		all := make([]visible.Who, len(cells))
+		for i, c := range cells {
+			all[i] = c.Customer(v)
+		}
 		names, err := v.Names(all, "list of "+strings.ToLower(l.Head.Title))
 		for i, name := range names {
 			c := cells[i]

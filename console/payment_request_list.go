@@ -140,7 +140,7 @@ func (req *request) requestRow(v *visible.View, cursor string, r *invoice.Paymen
 		number.Text = fmt.Sprint(r.Customer)
 		customer = cell{Text: "Customer " + number.Text, Value: customer.Text, URL: customerAddress(r.Customer)}
 	}
-	customer.Customer = v.WhoPays(r.Reference)
+	customer.Customer = func(v *visible.View) visible.Who { return v.WhoPays(r.Reference) }
 	state := cell{Text: keyText(r.State), Value: r.State, Class: "st"}
 	switch {
 	case len(r.Held) > 0:

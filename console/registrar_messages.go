@@ -20,32 +20,39 @@ import (
 // registrar gets the XML, because it may contain a registrant's data.
 type messageView struct {
 	*visible.Message
-	Text, XML, Path string
+	Text, Path string
+	frame      []byte
 	// Button is the label of the button that acknowledges the message and all older ones. It is
 	// empty if that cannot be done.
 	Button string
 }
+
+// XML returns the frame with a line for each element.
+func (m *messageView) XML() string { return strings.ReplaceAll(string(m.frame), "><", ">\n<") }
 
 func waitingMessages(req *request, tx *store.ReadTx) int {
 	return int(tx.PollQueue(req.Registrar).Count)
 }
 
 func (req *request) readMessage(tx *store.ReadTx, r *registry.Registrar, number uint64) (*messageView, error) {
-	v := req.visibleIn(tx)
-	m, found := v.Message(r.ID, number)
+	m, found := req.visibleIn(tx).Message(r.ID, number)
 	if !found {
 		return nil, notFound("No such message waits: it may have been acknowledged")
 	}
-	text, frame, err := v.ReadMessage(m, req.server.cfg.EPPService)
+	return req.describeMessage(tx, r, m)
+}
+
+func (req *request) describeMessage(tx *store.ReadTx, r *registry.Registrar, m *visible.Message) (*messageView, error) {
+	text, frame, err := req.visibleIn(tx).ReadMessage(m, req.server.cfg.EPPService)
 	button := ""
-	if number == tx.PollQueue(r.ID).Head {
+	if m.Number == tx.PollQueue(r.ID).Head {
 		button = "Acknowledge"
 	} else if tx.FeatureLevel() >= registry.LevelAckThrough {
 		button = "Acknowledge this and all older messages"
 	}
 	return &messageView{
-		Message: m, Text: messageText(req.zone, m, text) + ".", XML: strings.ReplaceAll(string(frame), "><", ">\n<"),
-		Path: accountPath(r, "messages", strconv.FormatUint(number, 10)), Button: button,
+		Message: m, Text: messageText(req.zone, m, text) + ".", frame: frame,
+		Path: accountPath(r, "messages", strconv.FormatUint(m.Number, 10)), Button: button,
 	}, err
 }
 
@@ -115,11 +122,12 @@ func (req *request) eachMessage(r *registry.Registrar, after string, yield func(
 				err = &scanStop{Cursor: strconv.FormatUint(n+1, 10), Message: "Read " + formatCount(maxScannedMessages) + " messages."}
 				return false
 			}
-			if waiting, found := req.visibleIn(tx).Message(r.ID, n); !found || !req.matchesPrefix(waiting.Key) {
+			waiting, found := req.visibleIn(tx).Message(r.ID, n)
+			if !found || !req.matchesPrefix(waiting.Key) {
 				return true
 			}
 			var m *messageView
-			if m, err = req.readMessage(tx, r, n); err != nil {
+			if m, err = req.describeMessage(tx, r, waiting); err != nil {
 				return false
 			}
 			number := strconv.FormatUint(n, 10)

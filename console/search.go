@@ -1,7 +1,6 @@
 package console
 
 import (
-	"fmt"
 	"math"
 	"net/netip"
 	"slices"
@@ -259,8 +258,7 @@ func (f *finder) findApplicants() {
 	}
 	numbers := v.CustomersAsked("", search.Matcher(f.text))
 	for _, number := range numbers[:min(len(numbers), hitsPerKind)] {
-		who := cell{Text: fmt.Sprint("Customer ", number), URL: customerAddress(number), Customer: v.WhoIsCustomer(number)}
-		f.hits = append(f.hits, row{Cells: []cell{who, {}, {Text: "Has applied on the site, and is asked to pay"}, {Text: "direct customer", Class: "soft"}}})
+		f.hits = append(f.hits, row{Cells: []cell{customerCell(number), {}, {Text: "Has applied on the site, and is asked to pay"}, {Text: "direct customer", Class: "soft"}}})
 	}
 	if len(numbers) > hitsPerKind {
 		f.further = append(f.further, link{Text: "All customers that fit", URL: withQuery(customersPath, "q", f.text)})
