@@ -32,7 +32,8 @@ type OtherRequest struct {
 }
 
 // PaidBy returns the other requests if a payment of the amount is exactly for all of them, and otherwise nil.
-// A customer may have given up their deleted names, so the sum without the restores counts too.
+// A customer may have given up their deleted names, so the sum without the restores counts too. Restores are paid only
+// together with what is quoted: a payment for a request that is paid already may have a restore's price by chance.
 func (c Choice) PaidBy(tx *store.ReadTx, amount money.Amount) []OtherRequest {
 	isExact := func(others []OtherRequest) bool {
 		sum := c.Needed
@@ -42,7 +43,7 @@ func (c Choice) PaidBy(tx *store.ReadTx, amount money.Amount) []OtherRequest {
 		return sum == amount
 	}
 	all := slices.DeleteFunc(slices.Clone(c.Others), func(other OtherRequest) bool { return other.IsAlternative })
-	if isExact(all) && tx.FeatureLevel() >= registry.LevelSumPaysAll {
+	if isExact(all) && c.Needed.IsPositive() && tx.FeatureLevel() >= registry.LevelSumPaysAll {
 		return all
 	}
 	withoutRestores := slices.DeleteFunc(all, func(other OtherRequest) bool { return other.IsRestore })

@@ -81,6 +81,25 @@ func TestSumOfAllRequestsPaysTheRestoresToo(t *testing.T) {
 	}
 }
 
+func TestPaymentForAPaidRequestPaysNoRestore(t *testing.T) {
+	for way, c := range map[string]struct {
+		pays   func(s shop, reference string)
+		credit string
+	}{
+		"by bank it waits":     {func(s shop, reference string) { s.imports(arrived(surplusDay, 7260, reference)) }, "24.21"},
+		"by card it is credit": {func(s shop, reference string) { s.paidOn(surplusDay, 7260, reference) }, "84.71"},
+	} {
+		t.Run(way, func(t *testing.T) {
+			s := choiceShop(t)
+			b := s.requestFor("b")
+			s.paidOn(surplusDay, 1210+2421, s.requestFor("a")) // the credit covers b and c
+			c.pays(s, b)
+			s.wantName("drop", "deleted")
+			s.wantMoney(b, c.credit+" 0.00")
+		})
+	}
+}
+
 func TestStaffChooseNamesOrCreditInOneStep(t *testing.T) {
 	for name, want := range map[string]struct{ drop, c, credit string }{
 		"":     {"deleted", "2027", "80.00"},
