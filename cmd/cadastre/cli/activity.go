@@ -72,7 +72,7 @@ func (a *App) watchStreams(command string, now time.Time) *activity {
 	a.activity = act
 	a.Stderr = &watchedOutput{file: act.screen, activity: act}
 	if in := fileOf(a.Stdin); in != nil {
-		a.Stdin = &watchedInput{file: in, activity: act}
+		a.Stdin = &watchedInput{file: in, app: a}
 	}
 	if isTerminal(a.Stdout) {
 		a.Stdout = &watchedOutput{file: fileOf(a.Stdout), activity: act}
@@ -187,17 +187,4 @@ func (w *watchedOutput) Write(p []byte) (int, error) {
 	act.line = append(act.line, rest[:min(len(rest), maxLineBytes-len(act.line))]...)
 	act.usedAt = time.Now()
 	return w.file.Write(p)
-}
-
-// watchedInput is standard input.
-type watchedInput struct {
-	file     *os.File
-	activity *activity
-}
-
-func (w *watchedInput) Read(p []byte) (n int, err error) {
-	done := w.activity.awaitInput()
-	n, err = w.file.Read(p)
-	done(bytes.HasSuffix(p[:n], []byte("\n")) && isTerminal(w.file)) // the terminal has echoed it
-	return n, err
 }

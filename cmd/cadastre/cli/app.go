@@ -45,6 +45,8 @@ type App struct {
 	nameOrder nameOrder
 	// activity is nil unless ShowActivity has found a terminal.
 	activity *activity
+	// interrupted is nil unless EndTypingAt has found a terminal.
+	interrupted <-chan struct{}
 }
 
 // UsageError is returned by a command that finds its command line wrong.

@@ -7,8 +7,6 @@ import (
 	"io"
 	"strings"
 
-	"golang.org/x/term"
-
 	"cadastre/internal/textfile"
 )
 
@@ -56,9 +54,7 @@ func (a *App) ReadPassword(file string) (string, error) {
 	}
 	a.Printf("Password: ")
 	if a.IsInteractive() {
-		done := a.activity.awaitInput()
-		secret, err := term.ReadPassword(int(fileOf(a.Stdin).Fd()))
-		done(true)
+		secret, err := a.readUnseen()
 		a.Printf("\n")
 		if err != nil {
 			return "", fmt.Errorf("read the password: %w", err)

@@ -11,21 +11,27 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// atTerminal returns the words that a function shows on a new pseudo-terminal.
-func atTerminal(t *testing.T, show func(*App) error) string {
+// newTerminal returns the two ends of a pseudo-terminal.
+func newTerminal(t *testing.T) (screen, terminal *os.File) {
 	screen, err := os.OpenFile("/dev/ptmx", os.O_RDWR, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = screen.Close() }()
+	t.Cleanup(func() { _ = screen.Close() })
 	number, err := unix.IoctlGetInt(int(screen.Fd()), unix.TIOCGPTN)
 	if err := errors.Join(err, unix.IoctlSetPointerInt(int(screen.Fd()), unix.TIOCSPTLCK, 0)); err != nil {
 		t.Fatal(err)
 	}
-	terminal, err := os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
+	terminal, err = os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
+	return screen, terminal
+}
+
+// atTerminal returns the words that a function shows on a new pseudo-terminal.
+func atTerminal(t *testing.T, show func(*App) error) string {
+	screen, terminal := newTerminal(t)
 	if err := errors.Join(show(&App{Stdout: terminal, Stderr: terminal}), terminal.Close()); err != nil {
 		t.Fatal(err)
 	}

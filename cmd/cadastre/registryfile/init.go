@@ -196,6 +196,9 @@ func (w *answers) complete(a *cli.App, canAsk bool) error {
 	for _, q := range w.optionalQuestions() {
 		proposal, isSettled := q.propose()
 		if canAsk && (!isSettled || *q.answer != "") && w.ask(a, input, q, proposal) != nil {
+			if err := input.Err(); err != nil {
+				return err
+			}
 			a.Printf("%s\n", proposal)
 		}
 		*q.answer = cmp.Or(*q.answer, proposal)

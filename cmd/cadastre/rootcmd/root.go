@@ -198,6 +198,7 @@ func prepare(a *cli.App, cmd *cobra.Command) {
 			return err
 		}
 		a.Started = true
+		a.EndTypingAt(cmd.Context().Done())
 		a.ShowActivity(cmd.CommandPath())
 		defer a.HideActivity()
 		return inner(cmd, args)
