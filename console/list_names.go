@@ -13,7 +13,7 @@ import (
 // This file sorts lists in memory that are stored in the order of the ASCII form of the name in
 // their first column.
 
-// maxSortedRows keeps one sorted list within about a hundred megabytes.
+// maxSortedRows keeps one sorted list within 200 to 300 megabytes.
 const maxSortedRows = 100_000
 
 // sortedCursor begins the cursors of a list that is sorted in memory, which are positions. No
