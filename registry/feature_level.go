@@ -14,7 +14,7 @@ import "fmt"
 //	level 9  the sixth release
 //	level 10 the seventh release
 //	level 11 the eighth release
-//	level 12 not released; each of its rules gets a constant in feature_level12.go
+//	level 12 the ninth release
 const (
 	// MinFeatureLevel is the lowest level of a cluster that this program can take part in.
 	MinFeatureLevel uint32 = 4

@@ -1,6 +1,6 @@
 package registry
 
-// This file has the rules of feature level 12, which is not released. Each gets a constant: the level
+// This file has the rules of feature level 12, that of the ninth release. Each has a constant: the level
 // from which it holds.
 
 // LevelRightsOnPurpose keeps a removal from adding rights. A removed member of staff has no roles

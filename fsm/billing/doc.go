@@ -30,7 +30,7 @@
 //
 // To add a rule, find the command's row in commands.go. The first function there checks what can be
 // said without the state, and the second applies the command and returns core.Refuse to refuse it.
-// Old logs must replay as they did, so give the rule a constant in registry/feature_level11.go and
+// Old logs must replay as they did, so give the rule a constant of the next feature level, and
 // apply it only if ctx.Has that level. The tests send commands through the whole machine: add yours
 // here, with the registry of test/billingtest. Tests that use scripts are in fsm/billing_test.go.
 //
