@@ -82,22 +82,25 @@ func TestSumOfAllRequestsPaysTheRestoresToo(t *testing.T) {
 }
 
 func TestPaymentForAPaidRequestPaysNoRestore(t *testing.T) {
-	for way, c := range map[string]struct {
-		pays   func(s shop, reference string)
-		credit string
-	}{
-		"by bank it waits":     {func(s shop, reference string) { s.imports(arrived(surplusDay, 7260, reference)) }, "24.21"},
-		"by card it is credit": {func(s shop, reference string) { s.paidOn(surplusDay, 7260, reference) }, "84.71"},
-	} {
-		t.Run(way, func(t *testing.T) {
-			s := choiceShop(t)
-			b := s.requestFor("b")
-			s.paidOn(surplusDay, 1210+2421, s.requestFor("a")) // the credit covers b and c
-			c.pays(s, b)
-			s.wantName("drop", "deleted")
-			s.wantMoney(b, c.credit+" 0.00")
-		})
+	paidMeanwhile := func(t *testing.T) (s shop, reference string) {
+		s = choiceShop(t)
+		reference = s.requestFor("b")
+		s.paidOn(surplusDay, 1210+2421, s.requestFor("a")) // the credit covers b and c
+		return s, reference
 	}
+	t.Run("by bank it waits", func(t *testing.T) {
+		s, b := paidMeanwhile(t)
+		s.imports(arrived(surplusDay, 7260, b))
+		s.wantIn(s.firstPayment().Outcome(), "waits: a surplus of 72.60")
+		s.wantName("drop", "deleted")
+		s.wantMoney(b, "24.21 0.00")
+	})
+	t.Run("by card it is credit", func(t *testing.T) {
+		s, b := paidMeanwhile(t)
+		s.paidOn(surplusDay, 7260, b)
+		s.wantName("drop", "deleted")
+		s.wantMoney(b, "84.71 0.00")
+	})
 }
 
 func TestStaffChooseNamesOrCreditInOneStep(t *testing.T) {
