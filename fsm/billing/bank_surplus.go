@@ -15,6 +15,8 @@ import (
 type Choice struct {
 	// Needed is what the quoted names and debts need.
 	Needed money.Amount
+	// NoLongerNeeded is the rest of the price that the quoted requests state. The payer may not know that it is paid.
+	NoLongerNeeded money.Amount
 	// Others are the customer's other requests that ask for money, the oldest first. There are none if the
 	// payment has no surplus, or repeats the payment of a finished request.
 	Others []OtherRequest
@@ -32,8 +34,11 @@ type OtherRequest struct {
 }
 
 // PaidBy returns the other requests if a payment of the amount is exactly for all of them, and otherwise nil.
-// A customer may have given up their deleted names, so the sum without the restores counts too. Restores are paid only
-// together with what is quoted: a payment for a request that is paid already may have a restore's price by chance.
+// A customer may have given up their deleted names, so the sum without the restores counts too. All restores have one price,
+// so money that may be meant for the quoted requests never stands for a restore.
+//
+// For example, a restore for 72.60 is paid, and the customer pays it again together with an order for 12.10. That
+// is also the sum of the order and of the restore of another name, which nobody has asked for.
 func (c Choice) PaidBy(tx *store.ReadTx, amount money.Amount) []OtherRequest {
 	isExact := func(others []OtherRequest) bool {
 		sum := c.Needed
@@ -43,7 +48,8 @@ func (c Choice) PaidBy(tx *store.ReadTx, amount money.Amount) []OtherRequest {
 		return sum == amount
 	}
 	all := slices.DeleteFunc(slices.Clone(c.Others), func(other OtherRequest) bool { return other.IsAlternative })
-	if isExact(all) && c.Needed.IsPositive() && tx.FeatureLevel() >= registry.LevelSumPaysAll {
+	isChance := func(other OtherRequest) bool { return other.IsRestore && !c.NoLongerNeeded.Less(other.Due) }
+	if isExact(all) && !slices.ContainsFunc(all, isChance) && tx.FeatureLevel() >= registry.LevelSumPaysAll {
 		return all
 	}
 	withoutRestores := slices.DeleteFunc(all, func(other OtherRequest) bool { return other.IsRestore })

@@ -25,14 +25,25 @@ func (Customers) ChoiceFor(tx *store.ReadTx, p *store.BankPayment) (choice billi
 		return choice
 	}
 	isOpenSum := isSumOfOpenRequests(tx, paid, p)
-	needed, isQuoted := neededByQuoted(tx, paid, p, isOpenSum)
-	if len(isQuoted) == 0 && needed.IsZero() && !isOpenSum {
+	quoted := neededByQuoted(tx, paid, p, isOpenSum)
+	if len(quoted.hasName) == 0 && quoted.needed.IsZero() && !isOpenSum {
 		return choice // the payment repeats that of a finished request
 	}
-	if p.Amount.Greater(needed) {
-		choice = choiceBeside(tx, paid, isQuoted, p.Day)
+	if p.Amount.Greater(quoted.needed) {
+		choice = choiceBeside(tx, paid, quoted.hasName, p.Day)
 	}
-	choice.Needed = choice.Needed.Plus(needed)
+	return quoted.addTo(choice)
+}
+
+// quotedNeed is what the requests that a payment quotes need. Its amounts mean the same as those of billing.Choice.
+type quotedNeed struct {
+	hasName                map[registry.DomainName]bool
+	needed, noLongerNeeded money.Amount
+}
+
+func (q quotedNeed) addTo(choice billing.Choice) billing.Choice {
+	choice.Needed = choice.Needed.Plus(q.needed)
+	choice.NoLongerNeeded = q.noLongerNeeded
 	return choice
 }
 
@@ -50,13 +61,12 @@ func isSumOfOpenRequests(tx *store.ReadTx, paid *registry.PaymentRequest, p *sto
 	if !isReplacedOrder(paid.Reference) && !slices.ContainsFunc(p.Quoted, isReplacedOrder) {
 		return false
 	}
-	if askedBefore, _ := neededByQuoted(tx, paid, p, false); askedBefore == p.Amount {
+	if askedBefore := neededByQuoted(tx, paid, p, false).needed; askedBefore == p.Amount {
 		return false
 	}
-	needed, isQuoted := neededByQuoted(tx, paid, p, true)
-	choice := choiceBeside(tx, paid, isQuoted, p.Day)
-	choice.Needed = choice.Needed.Plus(needed)
-	return needed == p.Amount || len(choice.PaidBy(tx, p.Amount)) > 0
+	quoted := neededByQuoted(tx, paid, p, true)
+	choice := quoted.addTo(choiceBeside(tx, paid, quoted.hasName, p.Day))
+	return quoted.needed == p.Amount || len(choice.PaidBy(tx, p.Amount)) > 0
 }
 
 // asBankPayment returns a payment of the ledger as an import would see it.
@@ -126,10 +136,9 @@ func choiceBeside(
 
 // neededByQuoted returns the names that a payment to the request paid quotes, and how much these names and the debts
 // of the quoted requests need. It foresees what markWanted and payDebts do once the payment is booked.
-func neededByQuoted(
-	tx *store.ReadTx, paid *registry.PaymentRequest, p *store.BankPayment, isOpenSum bool,
-) (needed money.Amount, isQuoted map[registry.DomainName]bool) {
-	isQuoted = map[registry.DomainName]bool{}
+func neededByQuoted(tx *store.ReadTx, paid *registry.PaymentRequest, p *store.BankPayment, isOpenSum bool) quotedNeed {
+	var needed, noLongerNeeded money.Amount
+	isQuoted := map[registry.DomainName]bool{}
 	stillAsked := map[string]money.Amount{} // by reference
 	references := slices.Compact(slices.Sorted(slices.Values(append([]string{paid.Reference}, p.Quoted...))))
 	for _, reference := range references {
@@ -142,6 +151,10 @@ func neededByQuoted(
 		if items := reopenedItems(tx, old, p.Amount, p.Day, tx.Now()); mayReopen && slices.ContainsFunc(items, isReplaced) {
 			old.Items = items
 			old.AskedMinor = old.SumMinor(registry.ItemOpen)
+		}
+		var rest money.Amount // of the request's price
+		for _, item := range old.Items {
+			rest = rest.Plus(money.Of(item.GrossMinor))
 		}
 		for _, item := range quotedItems(tx, old, p.Day) {
 			l := presentLine(tx, old, item, p.Day)
@@ -159,9 +172,12 @@ func neededByQuoted(
 				stillAsked[l.request.Reference] = asked.Minus(price)
 			}
 			needed = needed.Plus(price)
+			rest = rest.Minus(price)
 		}
+		noLongerNeeded = noLongerNeeded.Plus(rest.AtLeastZero())
 	}
-	return needed.Plus(tx.MoneyOf(paid).Total().Neg().AtLeastZero()), isQuoted
+	debt := tx.MoneyOf(paid).Total().Neg().AtLeastZero()
+	return quotedNeed{hasName: isQuoted, needed: needed.Plus(debt), noLongerNeeded: noLongerNeeded}
 }
 
 // presentLine returns what money that the bank had on a day buys for an item of a request, or nil. The line has no

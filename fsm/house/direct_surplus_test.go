@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"cadastre/fsm/billing"
 	"cadastre/query/invoice"
 	"cadastre/store"
 	"cadastre/test/logtest"
@@ -81,26 +82,55 @@ func TestSumOfAllRequestsPaysTheRestoresToo(t *testing.T) {
 	}
 }
 
-func TestPaymentForAPaidRequestPaysNoRestore(t *testing.T) {
-	paidMeanwhile := func(t *testing.T) (s shop, reference string) {
-		s = choiceShop(t)
-		reference = s.requestFor("b")
-		s.paidOn(surplusDay, 1210+2421, s.requestFor("a")) // the credit covers b and c
-		return s, reference
+// The customer is asked for 72.60 each for four deleted names. Each payment is meant for the requests that it quotes,
+// of which 72.60 are paid already, and is also the sum of all that is open.
+func TestMoneyForAPaidRequestPaysNoRestore(t *testing.T) {
+	for name, prepare := range map[string]func(s shop) (minor int64, references []string){
+		"a paid restore and an order": func(s shop) (int64, []string) {
+			s.pays(7260, s.requestFor("two"), s.requestFor("three"))
+			paid := s.requestFor("one")
+			s.pays(7260, paid)
+			return 7260 + 1210, []string{paid, s.asks("live")}
+		},
+		"a request that is paid in part": func(s shop) (int64, []string) {
+			s.pays(7260, s.requestFor("three"))
+			own := s.requestFor("one")
+			joint := s.orders(`"names": ["one.example", "two.example"]`)
+			s.pays(7260, own)
+			return 2 * 7260, []string{joint}
+		},
+		"an order that credit covers in part": func(s shop) (int64, []string) {
+			for _, name := range []string{"one", "two", "three"} {
+				s.pays(7260+2420, s.requestFor(name))
+			}
+			return 7 * 1210, []string{s.orders(`"names": ["live.example"], "years": 7`)}
+		},
+	} {
+		deletedShop := func(t *testing.T) shop {
+			s := newShop(t, "one", "two", "three", "drop")
+			s.goTo("2026-06-01")
+			s.Do("house", "domain_create", `"name": "live.example", "roid": "D", "registrant": "jane", "fee": {"amount_minor": 9999}`)
+			s.goTo("2026-12-11", "2027-01-10", "2027-01-30", surplusDay)
+			return s
+		}
+		t.Run(name+", by bank", func(t *testing.T) {
+			s := deletedShop(t)
+			minor, references := prepare(s)
+			s.imports(arrived(surplusDay, minor, references...))
+			s.wantName("drop", "deleted")
+			s.View(func(tx *store.ReadTx) {
+				if waiting := billing.WaitingSurpluses(tx, func(*store.BankPayment) bool { return true }); len(waiting) != 1 {
+					t.Errorf("%d payments wait for staff, want 1", len(waiting))
+				}
+			})
+		})
+		t.Run(name+", by card", func(t *testing.T) {
+			s := deletedShop(t)
+			minor, references := prepare(s)
+			s.paidOn(surplusDay, minor, references[0])
+			s.wantName("drop", "deleted")
+		})
 	}
-	t.Run("by bank it waits", func(t *testing.T) {
-		s, b := paidMeanwhile(t)
-		s.imports(arrived(surplusDay, 7260, b))
-		s.wantIn(s.firstPayment().Outcome(), "waits: a surplus of 72.60")
-		s.wantName("drop", "deleted")
-		s.wantMoney(b, "24.21 0.00")
-	})
-	t.Run("by card it is credit", func(t *testing.T) {
-		s, b := paidMeanwhile(t)
-		s.paidOn(surplusDay, 7260, b)
-		s.wantName("drop", "deleted")
-		s.wantMoney(b, "84.71 0.00")
-	})
 }
 
 func TestStaffChooseNamesOrCreditInOneStep(t *testing.T) {
