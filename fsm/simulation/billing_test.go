@@ -99,7 +99,7 @@ func (g *dice) billingResume() proto.Message {
 }
 
 func (e *event) isBilling() bool {
-	return strings.HasPrefix(e.does, "billing_") && e.does != "billing_request" // asking for money books none
+	return strings.HasPrefix(e.does, "billing_") && e.does != "billing_request" && e.does != "billing_cancel" // an order books no money
 }
 
 // accountOfMonth names the sums that checkClosedMonths keeps.
