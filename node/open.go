@@ -78,8 +78,11 @@ func openStoreWith(open storeOpener, cfg *Config) (*store.Store, error) {
 	if errors.Is(err, syscall.ENOSPC) {
 		return nil, fmt.Errorf("the disk of the data directory %s is full: make room, then start the node again: %w", cfg.DataDir, err)
 	}
-	if err != nil {
+	if errors.Is(err, syscall.EAGAIN) { // its lock is taken
 		return nil, fmt.Errorf("open the data directory %s (is another server running on it?): %w", cfg.DataDir, err)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("open the data directory %s: %w", cfg.DataDir, err)
 	}
 	return st, nil
 }
