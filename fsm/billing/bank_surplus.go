@@ -15,8 +15,8 @@ import (
 type Choice struct {
 	// Needed is what the quoted names and debts need.
 	Needed money.Amount
-	// NoLongerNeeded is the rest of the price that the quoted requests state. The payer may not know that it is paid.
-	NoLongerNeeded money.Amount
+	// FullPrice is what the requests for the quoted names state, however much of that is paid already.
+	FullPrice money.Amount
 	// Others are the customer's other requests that ask for money, the oldest first. There are none if the
 	// payment has no surplus, or repeats the payment of a finished request.
 	Others []OtherRequest
@@ -35,7 +35,7 @@ type OtherRequest struct {
 
 // PaidBy returns the other requests if a payment of the amount is exactly for all of them, and otherwise nil.
 // A customer may have given up their deleted names, so the sum without the restores counts too. All restores have one price,
-// so money that may be meant for the quoted requests never stands for a restore.
+// so a payment of the full price of what it quotes pays no other restore.
 //
 // For example, a restore for 72.60 is paid, and the customer pays it again together with an order for 12.10. That
 // is also the sum of the order and of the restore of another name, which nobody has asked for.
@@ -48,8 +48,7 @@ func (c Choice) PaidBy(tx *store.ReadTx, amount money.Amount) []OtherRequest {
 		return sum == amount
 	}
 	all := slices.DeleteFunc(slices.Clone(c.Others), func(other OtherRequest) bool { return other.IsAlternative })
-	isChance := func(other OtherRequest) bool { return other.IsRestore && !c.NoLongerNeeded.Less(other.Due) }
-	if isExact(all) && !slices.ContainsFunc(all, isChance) && tx.FeatureLevel() >= registry.LevelSumPaysAll {
+	if isExact(all) && amount != c.FullPrice && tx.FeatureLevel() >= registry.LevelSumPaysAll {
 		return all
 	}
 	withoutRestores := slices.DeleteFunc(all, func(other OtherRequest) bool { return other.IsRestore })

@@ -37,13 +37,13 @@ func (Customers) ChoiceFor(tx *store.ReadTx, p *store.BankPayment) (choice billi
 
 // quotedNeed is what the requests that a payment quotes need. Its amounts mean the same as those of billing.Choice.
 type quotedNeed struct {
-	hasName                map[registry.DomainName]bool
-	needed, noLongerNeeded money.Amount
+	hasName           map[registry.DomainName]bool
+	needed, fullPrice money.Amount
 }
 
 func (q quotedNeed) addTo(choice billing.Choice) billing.Choice {
 	choice.Needed = choice.Needed.Plus(q.needed)
-	choice.NoLongerNeeded = q.noLongerNeeded
+	choice.FullPrice = q.fullPrice
 	return choice
 }
 
@@ -137,7 +137,7 @@ func choiceBeside(
 // neededByQuoted returns the names that a payment to the request paid quotes, and how much these names and the debts
 // of the quoted requests need. It foresees what markWanted and payDebts do once the payment is booked.
 func neededByQuoted(tx *store.ReadTx, paid *registry.PaymentRequest, p *store.BankPayment, isOpenSum bool) quotedNeed {
-	var needed, noLongerNeeded money.Amount
+	var needed, fullPrice money.Amount
 	isQuoted := map[registry.DomainName]bool{}
 	stillAsked := map[string]money.Amount{} // by reference
 	references := slices.Compact(slices.Sorted(slices.Values(append([]string{paid.Reference}, p.Quoted...))))
@@ -152,9 +152,8 @@ func neededByQuoted(tx *store.ReadTx, paid *registry.PaymentRequest, p *store.Ba
 			old.Items = items
 			old.AskedMinor = old.SumMinor(registry.ItemOpen)
 		}
-		var rest money.Amount // of the request's price
 		for _, item := range old.Items {
-			rest = rest.Plus(money.Of(item.GrossMinor))
+			fullPrice = fullPrice.Plus(money.Of(item.GrossMinor))
 		}
 		for _, item := range quotedItems(tx, old, p.Day) {
 			l := presentLine(tx, old, item, p.Day)
@@ -172,12 +171,13 @@ func neededByQuoted(tx *store.ReadTx, paid *registry.PaymentRequest, p *store.Ba
 				stillAsked[l.request.Reference] = asked.Minus(price)
 			}
 			needed = needed.Plus(price)
-			rest = rest.Minus(price)
+			if hasMoved := l.request != nil && !slices.Contains(references, l.request.Reference); hasMoved {
+				fullPrice = fullPrice.Plus(price)
+			}
 		}
-		noLongerNeeded = noLongerNeeded.Plus(rest.AtLeastZero())
 	}
 	debt := tx.MoneyOf(paid).Total().Neg().AtLeastZero()
-	return quotedNeed{hasName: isQuoted, needed: needed.Plus(debt), noLongerNeeded: noLongerNeeded}
+	return quotedNeed{hasName: isQuoted, needed: needed.Plus(debt), fullPrice: fullPrice}
 }
 
 // presentLine returns what money that the bank had on a day buys for an item of a request, or nil. The line has no

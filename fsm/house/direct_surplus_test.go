@@ -82,8 +82,33 @@ func TestSumOfAllRequestsPaysTheRestoresToo(t *testing.T) {
 	}
 }
 
-// The customer is asked for 72.60 each for four deleted names. Each payment is meant for the requests that it quotes,
-// of which 72.60 are paid already, and is also the sum of all that is open.
+// restoresShop has a customer who holds live.example, and on surplusDay is asked for 72.60 for each of the deleted names.
+func restoresShop(t *testing.T, names ...string) shop {
+	s := newShop(t, names...)
+	s.goTo("2026-06-01")
+	s.Do("house", "domain_create", `"name": "live.example", "roid": "D", "registrant": "jane", "fee": {"amount_minor": 9999}`)
+	s.goTo("2026-12-11", "2027-01-10", "2027-01-30", surplusDay)
+	return s
+}
+
+func TestSumWithTheRestOfARequestPaysTheRestore(t *testing.T) {
+	const sum = 8*1210 - 8000 + 7260
+	for way, pays := range map[string]func(s shop, reference string){
+		"by bank": func(s shop, reference string) { s.pays(sum, reference) },
+		"by card": func(s shop, reference string) { s.paidOn(surplusDay, sum, reference) },
+	} {
+		t.Run(way, func(t *testing.T) {
+			s := restoresShop(t, "drop")
+			order := s.orders(`"names": ["live.example"], "years": 8`)
+			s.pays(8000, order)
+			pays(s, order)
+			s.wantName("drop", "2028")
+			s.wantMoney(order, "0.00 0.00")
+		})
+	}
+}
+
+// Each payment is meant for the requests that it quotes, of which 72.60 are paid already. It is also the sum of all that is open.
 func TestMoneyForAPaidRequestPaysNoRestore(t *testing.T) {
 	for name, prepare := range map[string]func(s shop) (minor int64, references []string){
 		"a paid restore and an order": func(s shop) (int64, []string) {
@@ -91,6 +116,12 @@ func TestMoneyForAPaidRequestPaysNoRestore(t *testing.T) {
 			paid := s.requestFor("one")
 			s.pays(7260, paid)
 			return 7260 + 1210, []string{paid, s.asks("live")}
+		},
+		"a paid restore and an order of that name": func(s shop) (int64, []string) {
+			paid := s.requestFor("one")
+			s.pays(7260, paid, s.requestFor("two"), s.requestFor("three"))
+			s.asks("one")
+			return 7260 + 1210, []string{paid}
 		},
 		"a request that is paid in part": func(s shop) (int64, []string) {
 			s.pays(7260, s.requestFor("three"))
@@ -106,15 +137,8 @@ func TestMoneyForAPaidRequestPaysNoRestore(t *testing.T) {
 			return 7 * 1210, []string{s.orders(`"names": ["live.example"], "years": 7`)}
 		},
 	} {
-		deletedShop := func(t *testing.T) shop {
-			s := newShop(t, "one", "two", "three", "drop")
-			s.goTo("2026-06-01")
-			s.Do("house", "domain_create", `"name": "live.example", "roid": "D", "registrant": "jane", "fee": {"amount_minor": 9999}`)
-			s.goTo("2026-12-11", "2027-01-10", "2027-01-30", surplusDay)
-			return s
-		}
 		t.Run(name+", by bank", func(t *testing.T) {
-			s := deletedShop(t)
+			s := restoresShop(t, "one", "two", "three", "drop")
 			minor, references := prepare(s)
 			s.imports(arrived(surplusDay, minor, references...))
 			s.wantName("drop", "deleted")
@@ -125,7 +149,7 @@ func TestMoneyForAPaidRequestPaysNoRestore(t *testing.T) {
 			})
 		})
 		t.Run(name+", by card", func(t *testing.T) {
-			s := deletedShop(t)
+			s := restoresShop(t, "one", "two", "three", "drop")
 			minor, references := prepare(s)
 			s.paidOn(surplusDay, minor, references[0])
 			s.wantName("drop", "deleted")
