@@ -35,7 +35,7 @@ type OtherRequest struct {
 
 // PaidBy returns the other requests if a payment of the amount is exactly for all of them, and otherwise nil.
 // A customer may have given up their deleted names, so the sum without the restores counts too. All restores have one price,
-// so a payment of the full price of what it quotes pays no other restore.
+// so a payment that may be meant only for what it quotes pays no other restore.
 //
 // For example, a restore for 72.60 is paid, and the customer pays it again together with an order for 12.10. That
 // is also the sum of the order and of the restore of another name, which nobody has asked for.
@@ -48,7 +48,9 @@ func (c Choice) PaidBy(tx *store.ReadTx, amount money.Amount) []OtherRequest {
 		return sum == amount
 	}
 	all := slices.DeleteFunc(slices.Clone(c.Others), func(other OtherRequest) bool { return other.IsAlternative })
-	if isExact(all) && amount != c.FullPrice && tx.FeatureLevel() >= registry.LevelSumPaysAll {
+	// A request does not keep a fee that was spared, so one that needs nothing may have stated more than its full price.
+	mayBeOnlyForQuoted := amount == c.FullPrice || !c.Needed.IsPositive()
+	if isExact(all) && !mayBeOnlyForQuoted && tx.FeatureLevel() >= registry.LevelSumPaysAll {
 		return all
 	}
 	withoutRestores := slices.DeleteFunc(all, func(other OtherRequest) bool { return other.IsRestore })

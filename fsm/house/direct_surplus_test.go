@@ -108,7 +108,8 @@ func TestSumWithTheRestOfARequestPaysTheRestore(t *testing.T) {
 	}
 }
 
-// Each payment is meant for the requests that it quotes, of which 72.60 are paid already. It is also the sum of all that is open.
+// Each payment is meant for the requests that it quotes, which need 72.60 less than they once asked for.
+// It is also the sum of all that is open.
 func TestMoneyForAPaidRequestPaysNoRestore(t *testing.T) {
 	for name, prepare := range map[string]func(s shop) (minor int64, references []string){
 		"a paid restore and an order": func(s shop) (int64, []string) {
@@ -122,6 +123,14 @@ func TestMoneyForAPaidRequestPaysNoRestore(t *testing.T) {
 			s.pays(7260, paid, s.requestFor("two"), s.requestFor("three"))
 			s.asks("one")
 			return 7260 + 1210, []string{paid}
+		},
+		"a restore that has lost its fee, and that credit covers": func(s shop) (int64, []string) {
+			s.pays(7260+2420, s.requestFor("two"))
+			s.pays(7260, s.requestFor("three"))
+			spared := s.requestFor("one")
+			logtest.Check(s.T, s.staff("domain_server_update", `"name": "one.example", "add_statuses": ["serverUpdateProhibited"]`))
+			s.paidOn("2027-01-20", 1210, spared)
+			return 7260, []string{spared}
 		},
 		"a request that is paid in part": func(s shop) (int64, []string) {
 			s.pays(7260, s.requestFor("three"))
