@@ -184,7 +184,7 @@ func (s *story) auditName(node, text string, d domain) {
 	s.names[text] = n
 	isSame := d.Sponsor == n.sponsor && d.ExpiresAt.Equal(n.paidUntil) && d.server() == n.server && d.has("serverHold") == n.isHeld &&
 		d.has("pendingDelete") != n.deletedAt.IsZero() && d.has("pendingTransfer") != n.transfersAt.IsZero() &&
-		(n.holder == 0 || d.Registrant == n.holder.id())
+		!d.has("pendingCreate") && (n.holder == 0 || d.Registrant == n.holder.id())
 	s.hold(changesAreKept, isSame, text, "%+v was confirmed, and %s has %+v", n, node, d)
 	latest := n.latestDeadline(text)
 	s.hold(periodsAreKept, !s.now.After(latest), text, "its period ended at %s, and %s still has %+v", latest, node, d)

@@ -2,6 +2,7 @@ package promises
 
 import (
 	"cmp"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -65,12 +66,21 @@ func (s *story) loseAndRestore() {
 	s.mustOperate("outbox", "resume")
 	s.mustOperate("billing", "resume", "--last", cmp.Or(lastInvoice, "none"), "--from", dir)
 	s.importStatement()
+	s.approveRegistrations()
 	s.mustOperate("periods", "resume", "--reason", "all payments are booked again")
 	s.setClock(s.now.Add(time.Minute)) // which waits for all that was held back
 	s.auditNames()
 	s.auditDNS()
 	s.auditBooks()
 	s.checkData()
+}
+
+// approveRegistrations approves the sales that wait for review after a restore of an earlier copy.
+func (s *story) approveRegistrations() {
+	for _, waiting := range list[struct{ Number uint64 }](s, "/approvals?") {
+		s.note("approves", waiting.Number)
+		s.mustOperate("approval", "approve", fmt.Sprint(waiting.Number))
+	}
 }
 
 // describe returns the rows of the register's tables with their personal data.
