@@ -27,6 +27,7 @@ func (s *story) loseAndRestore() {
 	backUp := s.backUpByHand
 	if s.seed%2 == 0 {
 		backUp = s.backUpToStorage
+		s.apply() // so that a sale waits for review after the restore
 	}
 	kept := backUp(s.t.TempDir())
 	before, keys, confirmed, importedUntil := s.describe(), s.servedKeys(), s.clone(), s.bank.importedUntil
