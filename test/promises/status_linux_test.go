@@ -53,10 +53,10 @@ func (s *story) awaitFinding(pattern string) {
 }
 
 // awaitCleanStatus requires that the status warns of nothing present. It rightly still counts the elections,
-// stalled disks and copies of the state of the last hour, into which the story packs the faults of years.
+// stalled disks, slow commits and copies of the state of the last hour, into which the story packs the faults of years.
 // It also rightly warns of the backups, since the nodes have a storage for backups only before a restore.
 func (s *story) awaitCleanStatus() {
-	expected := regexp.MustCompile(`^(Elections|DiskStalls|RepeatedInstalls|OffsiteStopped)/`)
+	expected := regexp.MustCompile(`^(Elections|DiskStalls|CommitSlow|RepeatedInstalls|OffsiteStopped)/`)
 	isWarning := func(f finding) bool { return f.Urgency != "note" }
 	isPresent := func(f finding) bool { return isWarning(f) && !expected.MatchString(f.Key) }
 	s.t.Helper()
