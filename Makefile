@@ -182,7 +182,7 @@ bench-retention: build ## Latency of creates while retention walks over a millio
 	$(BENCH) retention -bin $(BIN) $(ARGS)
 
 .PHONY: bench-scale
-bench-scale: build ## One node at several sizes: times, memory, disk, rates, backups, DNS; then growth over ten years. ARGS="-dir DIR" keeps the data there.
+bench-scale: build ## One node at several sizes: times, memory, disk, rates, backups, DNS; then growth over ten years. It needs ARGS="-dir DIR", and keeps the data there.
 	$(BENCH) scale -bin $(BIN) $(ARGS)
 	$(GO) test ./test/growth -run 'TestStoryTenYears|JobsBesideOthers' -count 1 -v -timeout 60m -names 2000
 
