@@ -65,7 +65,8 @@ const (
 	// LevelMoneyKeepsName counts a reference with one slip as quoted, and lets a deletion wait for half a
 	// year while a timely payment that covers the name waits for staff.
 	LevelMoneyKeepsName uint32 = 12
-	// LevelSumPaysAll lets the exact sum of a customer's open requests pay their restores too, however it is booked.
+	// LevelSumPaysAll lets the exact sum of a customer's open requests pay their restores too, however it is booked. It
+	// counts the requests of the bank's day, and has any other surplus that covers a restore wait.
 	LevelSumPaysAll uint32 = 12
 	// LevelPaidAsAsked spares the restore fee if a timely payment had the amount that was asked.
 	LevelPaidAsAsked uint32 = 12

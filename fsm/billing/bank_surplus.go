@@ -15,8 +15,9 @@ import (
 type Choice struct {
 	// Needed is what the quoted names and debts need.
 	Needed money.Amount
-	// FullPrice is what the requests for the quoted names state, however much of that is paid already.
-	FullPrice money.Amount
+	// MayPayTwice is set if the payer may have counted something that Needed does not: a quoted name that needs no
+	// more money, the full price in spite of credit, or a debt, which every open request shows.
+	MayPayTwice bool
 	// Others are the customer's other requests that ask for money, the oldest first. There are none if the
 	// payment has no surplus, or repeats the payment of a finished request.
 	Others []OtherRequest
@@ -31,11 +32,13 @@ type OtherRequest struct {
 	IsAlternative bool
 	// IsRestore is set if it has a name that was deleted before the payment's day.
 	IsRestore bool
+	// IsLater is set if its names were not asked for until after the payment's day.
+	IsLater bool
 }
 
-// PaidBy returns the other requests if a payment of the amount is exactly for all of them, and otherwise nil.
-// A customer may have given up their deleted names, so the sum without the restores counts too. All restores have one price,
-// so a payment that may be meant only for what it quotes pays no other restore.
+// PaidBy returns the other requests that the payer knew of, if a payment of the amount is exactly for all of them, and
+// otherwise nil. A customer may have given up their deleted names, so the sum without the restores counts too. All
+// restores have one price, so money that may be paid twice pays none of them.
 //
 // For example, a restore for 72.60 is paid, and the customer pays it again together with an order for 12.10. That
 // is also the sum of the order and of the restore of another name, which nobody has asked for.
@@ -48,16 +51,29 @@ func (c Choice) PaidBy(tx *store.ReadTx, amount money.Amount) []OtherRequest {
 		return sum == amount
 	}
 	all := slices.DeleteFunc(slices.Clone(c.Others), func(other OtherRequest) bool { return other.IsAlternative })
-	// A request does not keep a fee that was spared, so one that needs nothing may have stated more than its full price.
-	mayBeOnlyForQuoted := amount == c.FullPrice || !c.Needed.IsPositive()
-	if isExact(all) && !mayBeOnlyForQuoted && tx.FeatureLevel() >= registry.LevelSumPaysAll {
-		return all
+	if tx.FeatureLevel() >= registry.LevelSumPaysAll {
+		all = slices.DeleteFunc(all, func(other OtherRequest) bool { return other.IsLater })
+		if isExact(all) && !c.MayPayTwice {
+			return all
+		}
 	}
 	withoutRestores := slices.DeleteFunc(all, func(other OtherRequest) bool { return other.IsRestore })
 	if isExact(withoutRestores) {
 		return withoutRestores
 	}
 	return nil
+}
+
+// mayBeForRestore reports whether a payment that is booked whole would leave credit that covers the restore of a name.
+// Credit pays no restore, so the name would be lost while its holder takes it for paid.
+func mayBeForRestore(tx *store.ReadTx, customers Customers, p *store.BankPayment) bool {
+	if tx.FeatureLevel() < registry.LevelSumPaysAll {
+		return false
+	}
+	choice := customers.ChoiceFor(tx, p)
+	surplus := p.Amount.Minus(choice.Needed)
+	isCoveredRestore := func(other OtherRequest) bool { return other.IsRestore && !surplus.Less(other.Due) }
+	return slices.ContainsFunc(choice.Others, isCoveredRestore) && len(choice.PaidBy(tx, p.Amount)) == 0
 }
 
 // noteQuotes remembers the requests that a new payment of the file quotes.

@@ -35,15 +35,16 @@ func (Customers) ChoiceFor(tx *store.ReadTx, p *store.BankPayment) (choice billi
 	return quoted.addTo(choice)
 }
 
-// quotedNeed is what the requests that a payment quotes need. Its amounts mean the same as those of billing.Choice.
+// quotedNeed is what the requests that a payment quotes need. See billing.Choice for needed and mayPayTwice.
 type quotedNeed struct {
-	hasName           map[registry.DomainName]bool
-	needed, fullPrice money.Amount
+	hasName     map[registry.DomainName]bool
+	needed      money.Amount
+	mayPayTwice bool
 }
 
 func (q quotedNeed) addTo(choice billing.Choice) billing.Choice {
 	choice.Needed = choice.Needed.Plus(q.needed)
-	choice.FullPrice = q.fullPrice
+	choice.MayPayTwice = q.mayPayTwice
 	return choice
 }
 
@@ -126,8 +127,13 @@ func choiceBeside(
 		case hasLostInvoice(tx, other, lines):
 			choice.Needed = choice.Needed.Plus(due)
 		default:
+			followsRenewal := slices.ContainsFunc(lines, func(l *line) bool { return l.Operation == registry.OperationRestore })
 			choice.Others = append(choice.Others, billing.OtherRequest{
-				Reference: other.Reference, Due: due, IsAlternative: len(lines) < len(all), IsRestore: slices.ContainsFunc(lines, wasDeleted),
+				Reference:     other.Reference,
+				Due:           due,
+				IsAlternative: len(lines) < len(all),
+				IsRestore:     slices.ContainsFunc(lines, wasDeleted),
+				IsLater:       tx.Calendar().Day(other.CreatedAt).After(day) && !followsRenewal,
 			})
 		}
 	}
@@ -138,6 +144,7 @@ func choiceBeside(
 // of the quoted requests need. It foresees what markWanted and payDebts do once the payment is booked.
 func neededByQuoted(tx *store.ReadTx, paid *registry.PaymentRequest, p *store.BankPayment, isOpenSum bool) quotedNeed {
 	var needed, fullPrice money.Amount
+	hasPaidName := false
 	isQuoted := map[registry.DomainName]bool{}
 	stillAsked := map[string]money.Amount{} // by reference
 	references := slices.Compact(slices.Sorted(slices.Values(append([]string{paid.Reference}, p.Quoted...))))
@@ -152,16 +159,15 @@ func neededByQuoted(tx *store.ReadTx, paid *registry.PaymentRequest, p *store.Ba
 			old.Items = items
 			old.AskedMinor = old.SumMinor(registry.ItemOpen)
 		}
-		for _, item := range old.Items {
-			fullPrice = fullPrice.Plus(money.Of(item.GrossMinor))
-		}
 		for _, item := range quotedItems(tx, old, p.Day) {
 			l := presentLine(tx, old, item, p.Day)
+			hasPaidName = hasPaidName || l == nil || item.State == registry.ItemDone
 			if l == nil || isQuoted[l.Name] {
 				continue
 			}
 			isQuoted[l.Name] = true
 			price := l.price()
+			fullPrice = fullPrice.Plus(price)
 			if l.request != nil {
 				asked, isKnown := stillAsked[l.request.Reference]
 				if !isKnown {
@@ -171,13 +177,12 @@ func neededByQuoted(tx *store.ReadTx, paid *registry.PaymentRequest, p *store.Ba
 				stillAsked[l.request.Reference] = asked.Minus(price)
 			}
 			needed = needed.Plus(price)
-			if hasMoved := l.request != nil && !slices.Contains(references, l.request.Reference); hasMoved {
-				fullPrice = fullPrice.Plus(price)
-			}
+			hasPaidName = hasPaidName || !price.IsPositive()
 		}
 	}
 	debt := tx.MoneyOf(paid).Total().Neg().AtLeastZero()
-	return quotedNeed{hasName: isQuoted, needed: needed.Plus(debt), fullPrice: fullPrice}
+	mayPayTwice := hasPaidName || p.Amount == fullPrice || debt.IsPositive()
+	return quotedNeed{hasName: isQuoted, needed: needed.Plus(debt), mayPayTwice: mayPayTwice}
 }
 
 // presentLine returns what money that the bank had on a day buys for an item of a request, or nil. The line has no

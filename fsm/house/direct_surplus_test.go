@@ -139,6 +139,19 @@ func TestMoneyForAPaidRequestPaysNoRestore(t *testing.T) {
 			s.pays(7260, own)
 			return 2 * 7260, []string{joint}
 		},
+		"a paid restore and an order that credit has lowered": func(s shop) (int64, []string) {
+			s.pays(7260, s.requestFor("two"), s.requestFor("three"))
+			paid := s.requestFor("one")
+			s.pays(7260+500, paid)
+			return 7260 + 1210 - 500, []string{paid, s.asks("live")}
+		},
+		"two orders that each show a debt": func(s shop) (int64, []string) {
+			s.pays(7260, s.requestFor("one"), s.requestFor("two"))
+			returned := s.requestFor("three")
+			s.reverses(returned, s.paidOn("2027-02-10", 7260, returned))
+			s.asks("two")
+			return 2 * (1210 + 7260), []string{s.asks("one")}
+		},
 		"an order that credit covers in part": func(s shop) (int64, []string) {
 			for _, name := range []string{"one", "two", "three"} {
 				s.pays(7260+2420, s.requestFor(name))
@@ -255,11 +268,43 @@ func TestRepeatedPaymentIsCredit(t *testing.T) {
 func TestSurplusOfAPaymentByHandIsCredit(t *testing.T) {
 	s := choiceShop(t)
 	a := s.requestFor("a")
-	if row := s.paidOn(surplusDay, 1210+7260, a); row == 0 {
+	if row := s.paidOn(surplusDay, 1210+7259, a); row == 0 {
 		t.Error("the payment waits")
 	}
 	s.wantNames("deleted", "2028", "2027", "2027")
-	s.wantMoney(a, "72.60 0.00")
+	s.wantMoney(a, "72.59 0.00")
+}
+
+// The redemption period of drop.example ends on 1 March.
+func TestPaymentByHandThatCoversAnotherRestoreWaitsAndKeepsTheName(t *testing.T) {
+	s := choiceShop(t)
+	a, drop := s.requestFor("a"), s.requestFor("drop")
+	if row := s.paidOn(surplusDay, 1210+7260, a); row != 0 {
+		t.Fatal("the payment is booked")
+	}
+	s.wantIn(s.firstPayment().Outcome(), "waits: enough to restore another name too")
+	s.goTo("2027-03-01", "2027-03-15")
+	logtest.Check(t, s.decides(twoShares, a, 1210, drop, 7260))
+	s.wantNames("2028", "2028", "2027", "2027")
+	s.wantMoney(a, "0.00 0.00")
+}
+
+// The order costs as much as a restore.
+func TestSumCountsNoRequestThatCameAfterThePayment(t *testing.T) {
+	for way, pays := range map[string]func(s shop, reference string){
+		"by bank": func(s shop, reference string) { s.imports(arrived(surplusDay, 2*7260, reference)) },
+		"by hand": func(s shop, reference string) { s.paidOn(surplusDay, 2*7260, reference) },
+	} {
+		t.Run(way, func(t *testing.T) {
+			s := restoresShop(t, "one", "two")
+			s.waitUntil("2027-02-22")
+			order := s.orders(`"names": ["live.example"], "years": 6`)
+			pays(s, s.requestFor("one"))
+			s.wantName("one", "2028")
+			s.wantName("two", "2028")
+			s.wantRequest(order, "unpaid due 72.60 left 0.00")
+		})
+	}
 }
 
 // The reference is that of last year, and the name has no request yet.
@@ -299,7 +344,7 @@ func TestReferenceQuotesNoNameThatHasLeftItsRequest(t *testing.T) {
 		}, "0.00"},
 		"rounded up, and later credit": {func(s shop, shared, order string) {
 			s.pays(1300, shared)
-			s.paidOn(day, 2*7260, order)
+			s.paidWithCredit(day, 2*7260, order)
 		}, "73.50"},
 	} {
 		t.Run(name, func(t *testing.T) {
