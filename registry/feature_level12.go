@@ -65,9 +65,11 @@ const (
 	// LevelMoneyKeepsName counts a reference with one slip as quoted, and lets a deletion wait for half a
 	// year while a timely payment that covers the name waits for staff.
 	LevelMoneyKeepsName uint32 = 12
-	// LevelSumPaysAll lets the exact sum of a customer's open requests pay their restores too, however it is booked. It
-	// counts the requests of the bank's day, and has any other surplus that covers a restore wait.
+	// LevelSumPaysAll lets the exact sum of a customer's open requests pay their restores too, however it is booked.
+	// A sum with a request that was made after the bank's day pays none.
 	LevelSumPaysAll uint32 = 12
+	// LevelDividedTwins compares a payment with the whole of one that was reported by hand and then divided.
+	LevelDividedTwins uint32 = 12
 	// LevelPaidAsAsked spares the restore fee if a timely payment had the amount that was asked.
 	LevelPaidAsAsked uint32 = 12
 	// LevelReturnOfBooked takes no more from a customer for a returned payment than they got of it.

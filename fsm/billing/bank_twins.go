@@ -31,11 +31,18 @@ type Twins struct {
 	hasFiveDays bool
 }
 
-// nearPayments are the imported payments around one day.
+// nearPayments are the payments around one day. All but those of divided are imported.
 type nearPayments struct {
 	sameDay paymentsByRequest
 	// others has the payments of the other days within handDays, by their payers.
 	others map[registry.RegistrarID][]*store.BankPayment
+	// divided has the payments for which isDividedByHand is true.
+	divided []*store.BankPayment
+}
+
+// isDividedByHand reports whether a payment was reported by hand and booked in shares, so that no row has its amount.
+func isDividedByHand(tx *store.ReadTx, p *store.BankPayment) bool {
+	return p.IsByHand && len(p.Shares) > 0 && tx.FeatureLevel() >= registry.LevelDividedTwins
 }
 
 // paymentsByRequest spares a payment the comparison with those that quote other requests, which are
@@ -97,11 +104,14 @@ func (t *Twins) around(p *store.BankPayment) *nearPayments {
 	return found
 }
 
-// readNear reads the imported payments in p's currency that are within handDays of p's day.
+// readNear reads the payments in p's currency that are within handDays of p's day.
 func (t *Twins) readNear(p *store.BankPayment) *nearPayments {
 	found := &nearPayments{others: map[registry.RegistrarID][]*store.BankPayment{}}
 	for offset := -handDays; offset <= handDays; offset++ {
 		for _, other := range t.tx.BankPaymentsOn(p.Currency, p.Day.AddDate(0, 0, offset)) {
+			if isDividedByHand(t.tx, other) {
+				found.divided = append(found.divided, other)
+			}
 			if other.IsByHand {
 				continue
 			}
@@ -186,6 +196,14 @@ func (t *Twins) byHand(p *store.BankPayment, id registry.RegistrarID) (rows []ui
 				}
 				return len(rows) < maxTwinRows
 			})
+		}
+	}
+	for _, divided := range t.around(p).divided {
+		hasAmount := divided.Amount == p.Amount || divided.Amount == p.Batch
+		for _, share := range divided.Shares {
+			if hasAmount && share.PaidFor == id {
+				rows = append(rows, share.Row)
+			}
 		}
 	}
 	return rows

@@ -78,7 +78,7 @@ func (h payment) twins(tx *store.ReadTx, from payer) []uint64 {
 
 // importedLike returns, in order, the newest rows in which statements of the days from first to last have
 // brought the amount of h to the payer's account. A reversed row counts too: a payment that the bank
-// returned is not paid again.
+// returned is not paid again. So does a divided payment by hand, which is not found by the amounts of its rows.
 func importedLike(tx *store.ReadTx, from payer, h payment, first, last time.Time) (rows []uint64) {
 	if tx.FeatureLevel() < registry.LevelFiveDayTwins {
 		return importedByReference(tx, from.name(), h, first, last)
@@ -88,7 +88,7 @@ func importedLike(tx *store.ReadTx, from payer, h payment, first, last time.Time
 	}
 	for day := first; !day.After(last); day = day.AddDate(0, 0, 1) {
 		for _, p := range tx.BankPaymentsOn(h.currency, day) {
-			if p.IsByHand {
+			if p.IsByHand && !isDividedByHand(tx, p) {
 				continue
 			}
 			isOfPayer := p.PaidFor() == from.name() || (p.Customer != 0 && p.Customer == from.customer())

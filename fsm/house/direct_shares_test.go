@@ -51,6 +51,24 @@ func TestPaymentOfTheExactSumIsDivided(t *testing.T) {
 	}
 }
 
+func TestDividedPaymentByHandIsNotBookedAgain(t *testing.T) {
+	for way, reports := range map[string]func(s shop, reference string){
+		"by a statement": func(s shop, reference string) { s.imports(arrived("2026-12-11", 2420, reference)) },
+		"by hand":        func(s shop, reference string) { s.paidOn("2026-12-11", 2420, reference) },
+	} {
+		t.Run(way, func(t *testing.T) {
+			s, one, two := agencyShop(t)
+			const unknownReference = "RF112762441082704374"
+			s.Do("operator", "billing_book",
+				`"registrar": %q, "kind": "payment", "amount_minor": 2420, "currency": "EUR", "booked_on": "2026-12-09"`, unknownReference)
+			logtest.Check(t, s.decides(twoShares, one, 1210, two, 1210))
+			reports(s, one)
+			s.wantMoney(one, "0.00 0.00")
+			s.wantIn(fmt.Sprint(s.staff("billing_decide", `"number": 2, "amount_minor": 2420, "registrar": %q`, one)), "ledger row")
+		})
+	}
+}
+
 func TestAssignmentLeavesTheShareOfAnotherCustomer(t *testing.T) {
 	s, one, two := agencyShop(t)
 	s.imports(arrived("2026-12-11", 2500, one, two))
