@@ -55,9 +55,6 @@ const (
 	// DoubtSurplus is for a customer's payment that has more than its references ask for, and enough
 	// for another of the customer's requests. The share of the quoted requests is booked.
 	DoubtSurplus BankDoubt = "surplus"
-	// DoubtRestore is for a customer's payment that is reported by hand, and whose surplus would pay for the restore
-	// of another name. Nothing of it is booked, so that a statement's line is still matched by the whole amount.
-	DoubtRestore BankDoubt = "restore"
 )
 
 // BankPayment is a payment on a bank statement, or one that was reported otherwise and had to wait.

@@ -36,44 +36,33 @@ type OtherRequest struct {
 	IsLater bool
 }
 
-// PaidBy returns the other requests that the payer knew of, if a payment of the amount is exactly for all of them, and
-// otherwise nil. A customer may have given up their deleted names, so the sum without the restores counts too. All
-// restores have one price, so money that may be paid twice pays none of them.
+// PaidBy returns the other requests if a payment of the amount is exactly for all of them, and otherwise nil.
+// A customer may have given up their deleted names, so the sum without the restores counts too. All restores have one
+// price, so money that may be paid twice pays none of them. A sum with a request that the payer did not have is chance.
 //
 // For example, a restore for 72.60 is paid, and the customer pays it again together with an order for 12.10. That
 // is also the sum of the order and of the restore of another name, which nobody has asked for.
 func (c Choice) PaidBy(tx *store.ReadTx, amount money.Amount) []OtherRequest {
+	sumPaysAll := tx.FeatureLevel() >= registry.LevelSumPaysAll
 	isExact := func(others []OtherRequest) bool {
 		sum := c.Needed
 		for _, other := range others {
+			if other.IsLater && sumPaysAll {
+				return false
+			}
 			sum = sum.Plus(other.Due)
 		}
 		return sum == amount
 	}
 	all := slices.DeleteFunc(slices.Clone(c.Others), func(other OtherRequest) bool { return other.IsAlternative })
-	if tx.FeatureLevel() >= registry.LevelSumPaysAll {
-		all = slices.DeleteFunc(all, func(other OtherRequest) bool { return other.IsLater })
-		if isExact(all) && !c.MayPayTwice {
-			return all
-		}
+	if sumPaysAll && !c.MayPayTwice && isExact(all) {
+		return all
 	}
 	withoutRestores := slices.DeleteFunc(all, func(other OtherRequest) bool { return other.IsRestore })
 	if isExact(withoutRestores) {
 		return withoutRestores
 	}
 	return nil
-}
-
-// mayBeForRestore reports whether a payment that is booked whole would leave credit that covers the restore of a name.
-// Credit pays no restore, so the name would be lost while its holder takes it for paid.
-func mayBeForRestore(tx *store.ReadTx, customers Customers, p *store.BankPayment) bool {
-	if tx.FeatureLevel() < registry.LevelSumPaysAll {
-		return false
-	}
-	choice := customers.ChoiceFor(tx, p)
-	surplus := p.Amount.Minus(choice.Needed)
-	isCoveredRestore := func(other OtherRequest) bool { return other.IsRestore && !surplus.Less(other.Due) }
-	return slices.ContainsFunc(choice.Others, isCoveredRestore) && len(choice.PaidBy(tx, p.Amount)) == 0
 }
 
 // noteQuotes remembers the requests that a new payment of the file quotes.

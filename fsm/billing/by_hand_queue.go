@@ -69,8 +69,6 @@ func doubtAbout(ctx *core.Context, customers Customers, c *fsmpb.BillingBook) (*
 		p.Doubt = store.DoubtDuplicate
 	case rules.Asks(registry.ApproveMoney) && core.ReachesThreshold(&rules, amount) && ctx.ProposedOn().IsZero():
 		p.Doubt = store.DoubtLarge // it waits in the queue, because a proposal could lapse
-	case mayBeForRestore(tx, customers, p):
-		p.Doubt = store.DoubtRestore
 	default:
 		return nil, nil
 	}

@@ -341,11 +341,11 @@ func TestMistakeKeepsNoMoneyForADeletedNameOfItsRequest(t *testing.T) {
 		s.imports(arrived("2027-02-05", 500))
 		logtest.Check(t, s.decides(`"registrar": %q`, request))
 		if paysFirst {
-			s.paidWithCredit("2027-02-10", 1210+7260, third)
+			s.paidOn("2027-02-10", 1210+7260, third)
 		}
 		logtest.Check(t, s.decides(`"take_back": true`))
 		if !paysFirst {
-			s.paidWithCredit("2027-02-10", 1210+7260, third)
+			s.paidOn("2027-02-10", 1210+7260, third)
 		}
 
 		// The customer has quoted neither deleted name, so the rest of their payment restores the one that they ask for.

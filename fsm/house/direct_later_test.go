@@ -21,13 +21,6 @@ func (s shop) paidOn(day string, minor int64, reference string) uint64 {
 	return s.Do("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": %d, "booked_on": %q`, reference, minor, day).GetLedgerRow()
 }
 
-// paidWithCredit is paidOn for a payment that waits since its surplus covers a restore. Staff keep that as credit.
-func (s shop) paidWithCredit(day string, minor int64, reference string) {
-	s.T.Helper()
-	result := s.Do("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": %d, "booked_on": %q`, reference, minor, day)
-	logtest.Check(s.T, s.staff("billing_decide", `"number": %d, "amount_minor": %d, "registrar": %q`, result.GetWaitingPayment(), minor, reference))
-}
-
 // reverses books that the bank has returned a payment today.
 func (s shop) reverses(reference string, row uint64) {
 	const reversal = `"registrar": %q, "kind": "reversal", "undoes": %d, "text": "Returned", "booked_on": %q`

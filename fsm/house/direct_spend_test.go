@@ -72,7 +72,7 @@ func TestCreditPaysNoFeeUnasked(t *testing.T) {
 			s, _ := deletedShop(t, "one")
 			s.registers("other", 1)
 			order := s.asks("other")
-			s.paidWithCredit("2027-02-20", 1500+10000, order)
+			s.paidOn("2027-02-20", 1500+10000, order)
 			s.goTo("2027-02-21")
 			s.wantRequest(s.requestFor("one"), "unpaid due 75.50 left 0.00")
 			c.asks(s)

@@ -268,43 +268,23 @@ func TestRepeatedPaymentIsCredit(t *testing.T) {
 func TestSurplusOfAPaymentByHandIsCredit(t *testing.T) {
 	s := choiceShop(t)
 	a := s.requestFor("a")
-	if row := s.paidOn(surplusDay, 1210+7259, a); row == 0 {
+	if row := s.paidOn(surplusDay, 1210+7260, a); row == 0 {
 		t.Error("the payment waits")
 	}
 	s.wantNames("deleted", "2028", "2027", "2027")
-	s.wantMoney(a, "72.59 0.00")
+	s.wantMoney(a, "72.60 0.00")
 }
 
-// The redemption period of drop.example ends on 1 March.
-func TestPaymentByHandThatCoversAnotherRestoreWaitsAndKeepsTheName(t *testing.T) {
-	s := choiceShop(t)
-	a, drop := s.requestFor("a"), s.requestFor("drop")
-	if row := s.paidOn(surplusDay, 1210+7260, a); row != 0 {
-		t.Fatal("the payment is booked")
-	}
-	s.wantIn(s.firstPayment().Outcome(), "waits: enough to restore another name too")
-	s.goTo("2027-03-01", "2027-03-15")
-	logtest.Check(t, s.decides(twoShares, a, 1210, drop, 7260))
-	s.wantNames("2028", "2028", "2027", "2027")
-	s.wantMoney(a, "0.00 0.00")
-}
-
-// The order costs as much as a restore.
-func TestSumCountsNoRequestThatCameAfterThePayment(t *testing.T) {
-	for way, pays := range map[string]func(s shop, reference string){
-		"by bank": func(s shop, reference string) { s.imports(arrived(surplusDay, 2*7260, reference)) },
-		"by hand": func(s shop, reference string) { s.paidOn(surplusDay, 2*7260, reference) },
-	} {
-		t.Run(way, func(t *testing.T) {
-			s := restoresShop(t, "one", "two")
-			s.waitUntil("2027-02-22")
-			order := s.orders(`"names": ["live.example"], "years": 6`)
-			pays(s, s.requestFor("one"))
-			s.wantName("one", "2028")
-			s.wantName("two", "2028")
-			s.wantRequest(order, "unpaid due 72.60 left 0.00")
-		})
-	}
+// The payment is for two restores, and the later order costs as much as one.
+func TestSumWithARequestThatCameAfterThePaymentWaits(t *testing.T) {
+	s := restoresShop(t, "one", "two")
+	s.waitUntil("2027-02-22")
+	order := s.orders(`"names": ["live.example"], "years": 6`)
+	s.imports(arrived(surplusDay, 2*7260, s.requestFor("one")))
+	s.wantIn(s.firstPayment().Outcome(), "waits: a surplus of 72.60")
+	s.wantName("one", "2028")
+	s.wantName("two", "deleted")
+	s.wantRequest(order, "unpaid due 72.60 left 0.00")
 }
 
 // The reference is that of last year, and the name has no request yet.
@@ -344,7 +324,7 @@ func TestReferenceQuotesNoNameThatHasLeftItsRequest(t *testing.T) {
 		}, "0.00"},
 		"rounded up, and later credit": {func(s shop, shared, order string) {
 			s.pays(1300, shared)
-			s.paidWithCredit(day, 2*7260, order)
+			s.paidOn(day, 2*7260, order)
 		}, "73.50"},
 	} {
 		t.Run(name, func(t *testing.T) {

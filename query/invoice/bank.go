@@ -29,7 +29,7 @@ type BankPayment struct {
 	Currency  string `json:"currency"`
 	Reference string `json:"reference" doc:"The bank's reference."`
 	State     string `json:"state" enum:"booked,waiting,dismissed"`
-	Doubt     string `json:"doubt,omitempty" enum:"duplicate,reversal,debit,batch,no_reference,several_references,currency,fraction,former_person,returned,large,taken_back,surplus,restore" doc:"Why it was not booked."`
+	Doubt     string `json:"doubt,omitempty" enum:"duplicate,reversal,debit,batch,no_reference,several_references,currency,fraction,former_person,returned,large,taken_back,surplus" doc:"Why it was not booked."`
 	Registrar string `json:"registrar,omitempty" doc:"The registrar that it was booked to, or else the one whose reference it quotes."`
 	Request   string `json:"payment_request,omitempty" doc:"The payment request of a direct customer, in the same way."`
 	Row       uint64 `json:"row,omitempty" doc:"Its row in the ledger."`
@@ -128,7 +128,7 @@ func (p *BankPayment) Outcome() string {
 		store.DoubtNoReference: "no known reference", store.DoubtSeveral: "references of several payers", store.DoubtCurrency: "no account in " + p.Currency,
 		store.DoubtFraction: "the bank has " + p.Exact, store.DoubtFormerPerson: "its customer no longer has the contact",
 		store.DoubtReturned: "the same file has its return", store.DoubtLarge: "an amount that needs a second person",
-		store.DoubtTakenBack: "its booking was taken back", store.DoubtRestore: "enough to restore another name too",
+		store.DoubtTakenBack: "its booking was taken back",
 	}[store.BankDoubt(p.Doubt)]
 	if len(p.SimilarRows) > 0 {
 		why = "may be a duplicate of " + billing.LedgerRowsText(p.SimilarRows)
