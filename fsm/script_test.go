@@ -220,7 +220,7 @@ func (w *world) tickAll() string {
 		if !due {
 			return "ticked"
 		}
-		if ticks > 1000 {
+		if ticks > manyObjects() {
 			w.t.Fatal("work is due for ever")
 		}
 	}
