@@ -100,6 +100,9 @@ func releasedExports(w *billingtest.World) []string {
 		if tx.FeatureLevel() >= registry.LevelDirectSales {
 			exports = append(exports, "tax", "direct")
 		}
+		if tx.FeatureLevel() >= registry.LevelGiftsApart {
+			exports = append(exports, "gifts")
+		}
 		return nil
 	})
 	return exports

@@ -39,6 +39,7 @@ func runCountry(t *testing.T, binary string) *session {
 	s.addJoinAddresses()
 	s.steps = map[string]func(){
 		"use-relay": s.useRelay, "pay-again": s.payAgain, "move-portfolio": s.movePortfolio, "propose-premium-list": s.proposePremiumList,
+		"pass-nine-days": s.passNineDays,
 	}
 	s.play(script)
 	return s
@@ -71,6 +72,13 @@ interval = '200ms'
 	s.c.KillNode(n.ID)
 	noError(s.t, s.c.Running().StartNode(s.t.Context(), n.ID))
 	await.True(s.t, time.Minute, "the node leads", func() bool { return s.c.CLI("zone", "status").Code == cli.ExitOK })
+}
+
+// passNineDays moves the clock day by day, as it moves for a real registry.
+func (s *session) passNineDays() {
+	for range 9 {
+		s.c.MustCLI("clock", "advance", "1d")
+	}
 }
 
 // payAgain reports a payment for $request that looks like the one in twice.csv.

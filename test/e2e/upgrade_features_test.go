@@ -69,6 +69,7 @@ func useEveryFeature(t *testing.T, binary string) *session {
 		},
 		"taste":          s.taste,
 		"visit-site":     s.visitSite,
+		"withdraw":       s.withdrawApplication,
 		"apply-directly": s.applyDirectly,
 		"give-to-heir":   func() { s.giveContact("direct-heir", "Hanna Heir", "hanna@mail.test") },
 		"give-to-buyer":  func() { s.giveContact("direct-buyer", "Bea Buyer", "bea@mail.test") },
@@ -149,7 +150,7 @@ func (s *featureSession) takeLink(path string) (link string) {
 	s.t.Helper()
 	pattern := regexp.MustCompile(`https://[^/\s]+` + path + `\?\S+`)
 	await.NoError(s.t, time.Minute, "a mail with a link to "+path, func() error {
-		files, _ := filepath.Glob(filepath.Join(s.c.Dir, "mail", "*.eml")) // the pattern is valid
+		files, _ := filepath.Glob(filepath.Join(s.values["dev"], "mail", "*.eml")) // the pattern is valid
 		for _, file := range files {
 			content, _ := os.ReadFile(file) // it is read again
 			if link = pattern.FindString(string(content)); link != "" {
@@ -212,6 +213,22 @@ func (s *featureSession) visitSite() {
 		post(s.takeLink("/enter"), "")
 		post(site+last, "")
 	}
+}
+
+// withdrawApplication has an applicant log in and withdraw her application.
+func (s *featureSession) withdrawApplication() {
+	site, post := s.c.Node("n1").Portal, s.newVisitor()
+	post(site+"apply", "name=withdrawn.site&years=1&kind=person&person=Applicant&street=Seeweg+3&city=Bern&country=CH&email=withdrawn@mail.test")
+	post(s.takeLink("/confirm"), "")
+	post(site+"login", "email=withdrawn@mail.test")
+	post(s.takeLink("/enter"), "")
+	var waiting []struct{ ID, Name string }
+	decodeJSON(s.t, s.c.MustCLI("portal", "list", "--json"), &waiting)
+	at := slices.IndexFunc(waiting, func(r struct{ ID, Name string }) bool { return r.Name == "withdrawn.site" })
+	if at < 0 {
+		s.t.Fatalf("the application is not among %+v", waiting)
+	}
+	post(site+"names", "withdraw="+waiting[at].ID)
 }
 
 // visitConsole logs in with the link in $ticket, and is refused when it tries the same link again.
