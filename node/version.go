@@ -4,7 +4,7 @@ import "runtime/debug"
 
 // Version is the release number. It ends in -dev between releases. The packages take their version
 // from this line, and CHANGELOG.md has a section of this name.
-const Version = "0.9.0"
+const Version = "0.10.0-dev"
 
 // commitDigits is how much of a commit's hash is shown.
 const commitDigits = 12

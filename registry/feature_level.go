@@ -15,14 +15,15 @@ import "fmt"
 //	level 10 the seventh release
 //	level 11 the eighth release
 //	level 12 the ninth release
+//	level 13 not released; each of its rules gets a constant in feature_level13.go
 const (
 	// MinFeatureLevel is the lowest level of a cluster that this program can take part in.
 	MinFeatureLevel uint32 = 4
 	// MaxFeatureLevel is the highest, and that of a new cluster.
-	MaxFeatureLevel uint32 = 12
+	MaxFeatureLevel uint32 = 13
 	// PreviousReleaseLevel is the highest level of the previous release. A program that supports less
 	// is too old to run beside this one.
-	PreviousReleaseLevel uint32 = 11
+	PreviousReleaseLevel uint32 = 12
 	// Level8 is that of the fifth release.
 	Level8 uint32 = 8
 )

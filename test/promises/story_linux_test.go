@@ -25,8 +25,8 @@ var (
 )
 
 const (
-	// lastRelease is the commit of 0.8.0. If the variable is set, it names a program that was built from it.
-	lastRelease         = "4cf2d589"
+	// lastRelease is the commit of 0.9.0. If the variable is set, it names a program that was built from it.
+	lastRelease         = "b51e3dd4"
 	lastReleaseVariable = "CADASTRE_TEST_LAST_RELEASE"
 	programVariable     = "CADASTRE_TEST_BINARY"
 

@@ -28,7 +28,7 @@ desk "$(guide operators/upgrade 'Raise the feature level' 1)"
 shows 'feature level 8'
 shows 'no problems'
 desk "$(guide operators/upgrade 'Raise the feature level' 2)"
-eventually desk 'cadastre cluster features | grep "feature level 12"'
+eventually desk 'cadastre cluster features | grep "feature level 13"'
 eventually status_has YearlyCertificates
 desk 'cadastre ca renew'
 eventually desk '! cadastre status --json | grep YearlyCertificates'
