@@ -56,7 +56,6 @@ func (n *node) fillHealth(h *clusterpb.NodeHealth) {
 	h.Findings = n.watch.Findings()
 	h.ComingFindings = n.watch.Coming()
 	h.Secondaries = health.SecondariesToTell(n.secondaries(), time.Now())
-	h.TellsSecondaries = true // which nodes of 0.8.0 read
 	h.ClockJumpMs = clockJump(n.startedAt).Milliseconds()
 	h.HeartbeatProblem = n.heartbeat.problem()
 	h.MailsFindings = n.mailer != nil && len(n.reloadedConfig().Mail.Operators) > 0

@@ -2446,8 +2446,6 @@ type NodeHealth struct {
 	UndeliveredAlarm string `protobuf:"bytes,1401,opt,name=undelivered_alarm,json=undeliveredAlarm,proto3" json:"undelivered_alarm,omitempty"`
 	// Why its last call of the outside monitor failed.
 	HeartbeatProblem string `protobuf:"bytes,1402,opt,name=heartbeat_problem,json=heartbeatProblem,proto3" json:"heartbeat_problem,omitempty"`
-	// Always set. Only nodes of 0.8.0 read it.
-	TellsSecondaries bool `protobuf:"varint,1403,opt,name=tells_secondaries,json=tellsSecondaries,proto3" json:"tells_secondaries,omitempty"`
 	// By how much its machine's clock has been set forward since it started.
 	ClockJumpMs int64 `protobuf:"varint,1907,opt,name=clock_jump_ms,json=clockJumpMs,proto3" json:"clock_jump_ms,omitempty"`
 	// While a CA is being replaced, the clients that have come with a certificate of the new one.
@@ -2570,13 +2568,6 @@ func (x *NodeHealth) GetHeartbeatProblem() string {
 		return x.HeartbeatProblem
 	}
 	return ""
-}
-
-func (x *NodeHealth) GetTellsSecondaries() bool {
-	if x != nil {
-		return x.TellsSecondaries
-	}
-	return false
 }
 
 func (x *NodeHealth) GetClockJumpMs() int64 {
@@ -24212,7 +24203,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x17round_trip_microseconds\x18\x03 \x03(\v28.cadastre.cluster.v1.Location.RoundTripMicrosecondsEntryR\x15roundTripMicroseconds\x1aH\n" +
 	"\x1aRoundTripMicrosecondsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\"\xa5\x06\n" +
+	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\"\xff\x05\n" +
 	"\n" +
 	"NodeHealth\x12<\n" +
 	"\bfindings\x18\x01 \x03(\v2 .cadastre.cluster.v1.NodeFindingR\bfindings\x12@\n" +
@@ -24229,13 +24220,13 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x11undelivered_alarm\x18\xf9\n" +
 	" \x01(\tR\x10undeliveredAlarm\x12,\n" +
 	"\x11heartbeat_problem\x18\xfa\n" +
-	" \x01(\tR\x10heartbeatProblem\x12,\n" +
-	"\x11tells_secondaries\x18\xfb\n" +
-	" \x01(\bR\x10tellsSecondaries\x12#\n" +
+	" \x01(\tR\x10heartbeatProblem\x12#\n" +
 	"\rclock_jump_ms\x18\xf3\x0e \x01(\x03R\vclockJumpMs\x12A\n" +
 	"\vnew_clients\x18\xec\x0e \x03(\v2\x1f.cadastre.cluster.v1.SeenClientR\n" +
 	"newClients\x12(\n" +
-	"\x0fexpects_offsite\x18\xed\x0e \x01(\bR\x0eexpectsOffsite\"\xaf\x01\n" +
+	"\x0fexpects_offsite\x18\xed\x0e \x01(\bR\x0eexpectsOffsiteJ\x06\b\xfb\n" +
+	"\x10\xfc\n" +
+	"\"\xaf\x01\n" +
 	"\vNodeFinding\x12\x14\n" +
 	"\x05alert\x18\x01 \x01(\tR\x05alert\x12\x18\n" +
 	"\aurgency\x18\x02 \x01(\tR\aurgency\x12\x14\n" +
