@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestStoryErasure erases a contact in the console, and then looks for it on every page.
-func TestStoryErasure(t *testing.T) {
+// TestStoryErasureInTheConsole erases a contact in the console, and then looks for it on every page.
+func TestStoryErasureInTheConsole(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1)
 	s.epp(t, "registrar-a", "create", "contact", "leaving", "--name", "Ida Markedname", "--city", "Markedcity", "--cc", "NO", "--email", "markedmail@mail.invalid")

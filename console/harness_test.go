@@ -16,6 +16,7 @@ import (
 	"cadastre/cluster/identity"
 	"cadastre/internal/devcluster"
 	"cadastre/test/await"
+	"cadastre/test/devtest"
 )
 
 // waitTimeout is for a very busy machine.
@@ -126,6 +127,11 @@ func (s *site) seed(t testing.TB) {
 	s.epp(t, "registrar-b", "create", "contact", "holder-b", "--name", "Bert Hidden", "--city", "Turku", "--cc", "FI", "--email", "bert@mail.invalid")
 	s.epp(t, "registrar-b", "create", "domain", "secret-b.test", "--registrant", "holder-b")
 	s.epp(t, "registrar-b", "create", "host", "ns1.secret-b.test", "--ip", "10.9.8.7")
+}
+
+// Run runs a command line, and returns what it prints. An exit status other than 0 is an error.
+func (s *site) Run(ctx context.Context, args ...string) (string, error) {
+	return devtest.Output(ctx, s.config.Binary, args...)
 }
 
 // run runs the command line as operator, and returns what it prints.

@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"cadastre/internal/devcluster"
+	"cadastre/test/devtest"
 	"cadastre/internal/pause"
 )
 
@@ -61,7 +62,7 @@ func newSite(t *testing.T, senders ...string) *site {
 }
 
 func (s *site) try(args ...string) devcluster.Result {
-	return must(devcluster.Run(s.t.Context(), s.binary, append(args, "--dev", s.cluster.Dir())...))
+	return must(devtest.Call(s.t.Context(), s.binary, append(args, "--dev", s.cluster.Dir())...))
 }
 
 func (s *site) run(args ...string) string {
@@ -147,7 +148,7 @@ func TestStoryOfTheSenderThatWasDownAtMidnight(t *testing.T) {
 	has(t, s.run("escrow", "send", "example", "--date", date), "reported")
 	lint(t, want, s.arrived(name + "1")[0], s.report(date))
 	s.run("escrow", "write", "example", "--date", date, "--out", out, "--node", "n3")
-	has(t, must(devcluster.Run(t.Context(), s.binary, "escrow", "verify", filepath.Join(out, name+"0.ryde"), s.path(name+"1.ryde"),
+	has(t, must(devtest.Call(t.Context(), s.binary, "escrow", "verify", filepath.Join(out, name+"0.ryde"), s.path(name+"1.ryde"),
 		"--pgp-key", s.key("agent.asc"), "--signer", s.key("registry.asc"))).Stdout, "Nothing is wrong")
 }
 

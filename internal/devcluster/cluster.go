@@ -43,7 +43,7 @@ type Config struct {
 type Cluster struct {
 	cfg     Config
 	command *exec.Cmd
-	output  lockedBuffer
+	output  LockedBuffer
 	ended   chan struct{} // closed when the supervisor has ended
 }
 

@@ -45,11 +45,14 @@ func (c *Cluster) Run(ctx context.Context, args ...string) (string, error) {
 	return r.Stdout, err
 }
 
+// BinaryVariable is the environment variable that names the present program, once it is built.
+const BinaryVariable = "CADASTRE_TEST_BINARY"
+
 // Build compiles the program into dir and returns its path. The working directory must be
 // within the module. The program's version names no commit, as in the manual's examples.
-// If CADASTRE_TEST_BINARY names a program, Build returns that: make builds one for all packages.
+// If BinaryVariable names a program, Build returns that: make builds one for all packages.
 func Build(ctx context.Context, dir string) (string, error) {
-	if built := os.Getenv("CADASTRE_TEST_BINARY"); built != "" {
+	if built := os.Getenv(BinaryVariable); built != "" {
 		return built, nil
 	}
 	binary := filepath.Join(dir, "cadastre")
@@ -112,19 +115,19 @@ func unpack(ctx context.Context, repository, commit, dir string) (err error) {
 	return nil
 }
 
-// lockedBuffer is a buffer that a process writes while a test reads.
-type lockedBuffer struct {
+// LockedBuffer is a buffer that a process writes while a test reads.
+type LockedBuffer struct {
 	mu sync.Mutex
 	b  bytes.Buffer
 }
 
-func (b *lockedBuffer) Write(p []byte) (int, error) {
+func (b *LockedBuffer) Write(p []byte) (int, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.b.Write(p)
 }
 
-func (b *lockedBuffer) String() string {
+func (b *LockedBuffer) String() string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.b.String()

@@ -7,10 +7,11 @@ import (
 	"time"
 )
 
-// The interval between two polls grows from minInterval to maxInterval with the time waited.
+// The interval between two polls is a tenth of the time waited so far, within these bounds. So a wait
+// of 15 seconds takes about 70 polls, and ends at most a second after its condition has come true.
 const (
 	minInterval = 2 * time.Millisecond
-	maxInterval = 50 * time.Millisecond
+	maxInterval = time.Second
 )
 
 var errFalse = errors.New("the condition is still false")
@@ -29,12 +30,20 @@ func True(t testing.TB, timeout time.Duration, what string, condition func() boo
 // NoError polls until try succeeds, and fails the test with its last error after the timeout.
 func NoError(t testing.TB, timeout time.Duration, what string, try func() error) {
 	t.Helper()
+	if err := Poll(timeout, try); err != nil {
+		t.Fatalf("%s: not within %s: %v", what, timeout, err)
+	}
+}
+
+// Poll calls try until it succeeds. After the timeout it returns the last error.
+func Poll(timeout time.Duration, try func() error) error {
 	start := time.Now()
-	for err := try(); err != nil; err = try() {
+	for {
+		err := try()
 		waited := time.Since(start)
-		if waited > timeout {
-			t.Fatalf("%s: not within %s: %v", what, timeout, err)
+		if err == nil || waited > timeout {
+			return err
 		}
-		time.Sleep(min(max(waited/100, minInterval), maxInterval))
+		time.Sleep(min(max(waited/10, minInterval), maxInterval))
 	}
 }

@@ -11,20 +11,16 @@ import (
 	"time"
 
 	"cadastre/internal/devcluster"
+	"cadastre/test/await"
 )
 
 // RehearsalTimeout bounds the wait for a rehearsal that a node runs. Its process has the lowest
 // priority, so on a busy machine it hardly moves until the other tests have ended.
 const RehearsalTimeout = 40 * time.Minute
 
-const (
-	// commandTimeout bounds one command line.
-	commandTimeout = 60 * time.Second
-	pollInterval   = 20 * time.Millisecond
-	// portAttempts is how often a new cluster is tried on other ports when another program
-	// takes one of them after it was found free.
-	portAttempts = 3
-)
+// portAttempts is how often a new cluster is tried on other ports when another program
+// takes one of them after it was found free.
+const portAttempts = 3
 
 // Cluster is a dev cluster under test.
 type Cluster struct {
@@ -169,7 +165,7 @@ func (c *Cluster) MustCLIWithin(timeout time.Duration, args ...string) string {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	r, err := devcluster.Run(ctx, c.cfg.Binary, append(args, "--dev", c.Dir)...)
+	r, err := Call(ctx, c.cfg.Binary, append(args, "--dev", c.Dir)...)
 	if err != nil || r.Code != 0 {
 		c.t.Fatalf("cadastre %q: exit status %d, %v\n%s%s", args, r.Code, err, r.Stdout, r.Stderr)
 	}
@@ -186,31 +182,10 @@ func (c *Cluster) MustCLI(args ...string) string {
 	return r.Stdout
 }
 
-// Run runs the program.
-func Run(t testing.TB, binary string, args ...string) devcluster.Result {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), commandTimeout)
-	defer cancel()
-	r, err := devcluster.Run(ctx, binary, args...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return r
-}
-
 // Eventually tries until try succeeds, and fails the test after the timeout.
 func (c *Cluster) Eventually(timeout time.Duration, what string, try func() error) {
 	c.t.Helper()
-	deadline := time.Now().Add(timeout)
-	for {
-		err := try()
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			c.t.Fatalf("%s: not within %s: %v\n%s", what, timeout, err, c.Logs())
-		}
-		timer := time.NewTimer(pollInterval)
-		<-timer.C
+	if err := await.Poll(timeout, try); err != nil {
+		c.t.Fatalf("%s: not within %s: %v\n%s", what, timeout, err, c.Logs())
 	}
 }

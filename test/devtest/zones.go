@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net"
 	"slices"
@@ -57,11 +56,7 @@ func verifyZones(t testing.TB, binary string, info *devcluster.Info, n devcluste
 	run := func(args ...string) (string, error) {
 		ctx, cancel := context.WithTimeout(context.Background(), verifyTimeout)
 		defer cancel()
-		r, err := devcluster.Run(ctx, binary, append(args, "--addr", n.Admin, "--ca", info.CA, "--cert", info.Operator.Cert, "--key", info.Operator.Key)...)
-		if err == nil && r.Code != 0 {
-			err = errors.New(r.Stderr)
-		}
-		return r.Stdout, err
+		return Output(ctx, binary, append(args, "--addr", n.Admin, "--ca", info.CA, "--cert", info.Operator.Cert, "--key", info.Operator.Key)...)
 	}
 	now, err := run("clock", "get", "--json")
 	if err != nil {

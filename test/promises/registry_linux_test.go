@@ -20,6 +20,7 @@ import (
 
 	"cadastre/epp/eppclient"
 	"cadastre/internal/devcluster"
+	"cadastre/test/devtest"
 	"cadastre/internal/pause"
 	"cadastre/test/faults"
 	"cadastre/test/nameserver"
@@ -160,11 +161,7 @@ func retry(try func(attempt int) error) error {
 func (r *registry) run(args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(r.t.Context(), longestPause)
 	defer cancel()
-	result, err := devcluster.Run(ctx, r.program, args...)
-	if err == nil && result.Code != 0 {
-		err = fmt.Errorf("%q: exit status %d: %s%s", args, result.Code, result.Stdout, result.Stderr)
-	}
-	return result.Stdout, err
+	return devtest.Output(ctx, r.program, args...)
 }
 
 // operate runs a command of staff. They list all nodes, with those that have failed first and the others in turn.
