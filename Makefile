@@ -36,7 +36,7 @@ COMPILE := GOGC=400 $(GO)
 include deploy/package/package.mk test/checks.mk
 
 # What `make help` shows, in this order.
-COMMON_TARGETS := build run demo test test-full test-stories lint check check-all generate bench install package help-all
+COMMON_TARGETS := build run demo test list-stories test-stories lint check check-all generate bench install package help-all
 
 # list-targets prints the targets that match the pattern $(1), each with the comment in its line.
 list-targets = grep -hE "^($(1)):.*\#\# " $(MAKEFILE_LIST) | awk -F':.*\#\# ' '{printf "  %-15s %s\n", $$1, $$2}'

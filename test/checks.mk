@@ -1,17 +1,16 @@
 # The tests and checks. `.ci/run` runs those that every change must pass, and `make check-all` the others.
 # test/archtest/checks_test.go fails if a test or a target belongs to neither.
 
-# Tests with these names are left out of `make test`. Each has another target.
-OTHER_TESTS := ^Test(Story|Escrow|Migration|Bench|Make|Observers|CutsOf|(Accessibility|Package|Installed|Unattended|UnderSystemd|RecoveryFromS3|Zonemaster|ICANNsTool)$$)
+# Tests with these names have targets of their own, and no other target runs them.
+OWN_TARGET_TESTS := ^Test(Escrow|Migration|Bench|Make|Observers|CutsOf|(Accessibility|Package|Installed|Unattended|UnderSystemd|RecoveryFromS3|Zonemaster|ICANNsTool|StoryAPISchemathesis)$$)
 
 # The time limit for the tests of one package, on a busy machine.
 TEST_TIMEOUT := 60m
 # How many packages are tested at once: more than there are processors, since clusters wait most of the time.
 PROCESSORS := $(shell getconf _NPROCESSORS_ONLN)
 TEST_PACKAGES := $(shell echo $$(($(PROCESSORS) * 2)))
-# Within `make later`, the tests are linked with its clock, and those that it names are left out.
+# Within `make later`, the tests are linked with its clock.
 LATER_LINK_FLAG := $(if $(CADASTRE_TEST_DAYS_AHEAD), -X=time.daysAhead=$(CADASTRE_TEST_DAYS_AHEAD))
-LATER_SKIP = $(if $(CADASTRE_TEST_DAYS_AHEAD),|$(LATER_PATTERN))
 # Linking a hundred test programs is a third of `make test`. On Linux, Go's linker can do that without the C compiler, which is faster.
 TEST_LINK_FLAGS := $(if $(filter Linux,$(shell uname -s)),-ldflags='-w -linkmode=internal$(LATER_LINK_FLAG)')
 # The program that tests run. Its version names no commit, as in the manual's examples.
@@ -25,58 +24,69 @@ REPORT = $(GO) run ./test/report $(if $(STRICT),-strict $(if $(IS_COMPLETE),,-in
 # Not empty if this checkout has the reference files beside it, and the history with the earlier releases.
 IS_COMPLETE = $(and $(wildcard ../shared),$(filter false,$(shell git rev-parse --is-shallow-repository 2>/dev/null)))
 
-# packages-matching lists the packages whose tests have a line that matches $(1), and packages-with those that have a function whose
-# name begins with it.
-packages-matching = $(sort $(patsubst %/,%,$(dir $(shell grep -rlE --include='*_test.go' --exclude-dir=bin --exclude-dir=testdata '$(1)' .))))
+# files-matching lists the files of tests that have a line that matches $(1), and packages-matching their packages. packages-with lists
+# those that have a function whose name begins with $(1).
+files-matching = $(shell grep -rlE --include='*_test.go' --exclude-dir=bin --exclude-dir=testdata '$(1)' .)
+packages-of = $(sort $(patsubst %/,%,$(dir $(1))))
+packages-matching = $(call packages-of,$(call files-matching,$(1)))
 packages-with = $(call packages-matching,^func $(1))
 
 .PHONY: test-program
 test-program:
 	@$(COMPILE) build -buildvcs=false -o $(TEST_PROGRAM) ./cmd/cadastre
 
+# any-of makes a pattern that matches any of the words $(1), and exactly one for the tests whose names are $(1) followed by a word of $(2).
+any-of = $(subst $() ,|,$(strip $(1)))
+exactly = ^$(1)($(call any-of,$(2)))$$
+
 # What every change must pass.
 
 .PHONY: check
 check: ## What .ci/run runs, without installing programs, and with skips allowed.
-	$(MAKE) --no-print-directory --keep-going test test-full test-stories lint python-types tidy-check generate-check
+	$(MAKE) --no-print-directory --keep-going test lint python-types tidy-check generate-check WITH_STORIES=1
+
+# stories-in lists the stories of the files $(1), without the prefix TestStory. stories-matching lists those of the files $(2) that match $(1).
+stories-in = $(shell sed -n 's/^func TestStory\([A-Za-z0-9_]*\).*/\1/p' $(1) /dev/null)
+stories-matching = $(shell printf '%s\n' $(call stories-in,$(2)) | grep -E -e '$(1)')
+STORY_FILES = $(call files-matching,^func TestStory)
+QUICK_STORIES = $(shell sed 's/\#.*//' test/quick-stories.txt)
+# leaving-stories makes the pattern that skips the tests with targets of their own, and all stories except $(1).
+leaving-stories = $(OWN_TARGET_TESTS)|$(call exactly,TestStory,$(filter-out $(1),$(call stories-in,$(STORY_FILES))))
 
 # The slowest packages are named first, so that none of them is left to run alone, and those that wait alternate with those that compute.
-SHORT_TESTS = -short -parallel 6 -run '.' -skip '$(OTHER_TESTS)$(LATER_SKIP)' \
-  ./raftnode ./fsm ./zone/publisher ./node ./store ./dnsedge ./epp ./cluster/... ./test/... ./outbox/... ./escrow/... ./zone/... ./...
+SLOWEST_FIRST := ./test/e2e ./console ./raftnode ./fsm ./test/promises ./api ./zone/publisher ./node ./store ./dnsedge ./epp \
+  ./cluster/... ./test/... ./outbox/... ./escrow/... ./zone/... ./...
 
 .PHONY: test
-test: test-program ## Run the tests at small sizes, except the stories, and say which were skipped and why.
-	@$(call go-test,$(SHORT_TESTS))
+test: test-program ## Run the tests at small sizes, and say which were skipped and why. WITH_STORIES=1 adds the quick stories.
+	@$(call go-test,-short -parallel 6 -run '.' -skip '$(call leaving-stories,$(if $(WITH_STORIES),$(QUICK_STORIES)))' $(SLOWEST_FIRST))
 
 # The packages whose tests do less under -short. The library rapid does so by itself.
 SIZED_PACKAGES = $(call packages-matching,"cadastre/test/size"|"pgregory.net/rapid"|testing\.Short)
 
 .PHONY: test-full
 test-full: test-program ## Run at their full sizes the tests of the packages that `make test` shortens.
-	@$(call go-test,-run '.' -skip '$(OTHER_TESTS)' ./fsm/simulation ./fsm $(SIZED_PACKAGES))
+	@$(call go-test,-run '.' -skip '$(call leaving-stories)' ./fsm/simulation ./fsm $(SIZED_PACKAGES))
 
-# Which stories: a pattern for what follows TestStory in their names. Like PARTS, it is not taken from the environment.
+# Which stories: STORY is a pattern for what follows TestStory in their names, and ABOUT one for any line of their files, in any case.
+# Like PARTS, they are not taken from the environment.
 STORY := .
+ABOUT := .
+FILES_ABOUT = $(shell grep -liE -e '$(ABOUT)' $(STORY_FILES))
+CHOSEN_STORIES = $(if $(filter-out .,$(ABOUT)),$(call exactly,TestStory,$(call stories-matching,$(STORY),$(FILES_ABOUT))),^TestStory.*($(STORY)))
+# STORY may go on to name subtests, as in UpgradeData/afb50ce.
+CHOSEN_FILES = $(shell grep -lE "^func TestStory.*($$(sed 's,/[^|]*,,g' <<<'$(STORY)'))" $(FILES_ABOUT) /dev/null)
 
-# The longest stories, and the longest parts of some, run in `make check-all` or when STORY chooses them. Each has a shorter
-# one on its subject. They are patterns of go test without the prefix TestStory.
-LONG_STORIES := CSKRollsBehindKnot RemedyOfEvenVoters \
-  Outage$$ LiveThroughAYear CustomersKeepAccessAfterUpgrade KnotHoldsBackABadSignature BuildsWithoutCgo \
-  StoppedUpgrade/^(afb50ce|fb4324b|b827c055|b84304e0|d0114b55|50136766|7e21c87e) UpgradeData/./^(stopped|incremental) StatesOfReleases/_log-[2-9] \
-  UpgradeData/^(b827c055|b84304e0) StatesOfReleases/^(fb4324b|b827c055|b84304e0) \
-  InputLimits ErasureAfterUpgrade EventsOutlastLeaders TheftIsNoticedAndUndone WeeklyTestsSurviveKills APISchemathesis \
-  EveryPage/^hides_what Portal$$ NationalRegistry RehearsalBesideAPreview RegistrarFromInvitation NewFieldsDoNotReachOldNodes
-LONG_PATTERN = $(subst $() ,|,$(addprefix ^TestStory,$(LONG_STORIES)))
-
-# Stories also wait, so four of a package run at once. The packages that take longest begin.
-STORY_PACKAGES = -parallel 4 ./test/e2e ./console ./test/promises ./api ./query/check ./test/dnslab ./test/faults ./zone/probe $(call packages-with,TestStory)
-STORIES = -run '^TestStory.*($(STORY))' $(STORY_PACKAGES)
+.PHONY: list-stories
+list-stories: ## List the stories with their files. ABOUT=freeze lists those whose files have that word.
+	@grep -Ho '^func TestStory[A-Za-z0-9_]*' $(FILES_ABOUT) /dev/null | sed 's/:func TestStory/ /' | sort
 
 .PHONY: test-stories
 # Nodes that wait for a processor still use it for their timers, so more packages at once would take longer.
-test-stories long-stories race-stories: TEST_PACKAGES := $(shell echo $$(($(PROCESSORS) * 3 / 2)))
-test-stories: test-program ## Run the stories: the long tests of whole clusters and of the console. STORY=Backup chooses some.
-	@$(call go-test,$(if $(filter .,$(STORY)),-skip '$(LONG_PATTERN)$(LATER_SKIP)') $(STORIES))
+test-stories test-today test-ahead race: TEST_PACKAGES := $(shell echo $$(($(PROCESSORS) * 3 / 2)))
+test-stories: test-program ## Run stories: the long tests of whole clusters. STORY=Backup chooses by name, and ABOUT=freeze as for list-stories.
+	$(if $(CHOSEN_FILES),,$(error no story matches; make list-stories shows all))
+	@$(call go-test,-parallel 4 -run '$(CHOSEN_STORIES)' $(call packages-of,$(CHOSEN_FILES)))
 
 # MANUAL=1 renews the screenshots of docs/.
 .PHONY: test-console
@@ -157,59 +167,57 @@ generate-check: generators ## Check that the protobuf code is what `make generat
 	  cmp $$dir/$$file $$file || { echo "$$file is out of date: run make generate"; exit 1; }; \
 	done
 
-# The other checks.
+# The release check.
 
-# The parts of check-all. Each is also a target. Those with new seeds come first, since they are the most likely to fail.
-PARTS := simulation model promises customers imports undo people zones observers cuts unattended later long-stories race race-stories test-escrow test-migration test-night package-test test-systemd test-container \
-  test-recovery dns-diff fuzz-short fuzz-responder zone-years work sweep test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
-# The stories that check-all runs under the race detector: parts of their names.
-RACE_STORIES := APIOnThreeNodes IncrementalBackup NodeRebuild OpenID MailAfterARestore RealChildren RealCluster RealNode RealReplica RaiseLevelAsks \
-  Operate DevJoin DevManualClock BadInputIs Hangup ForeignClients PagesOfOperations Filter ChainsChange NoListHas
-# The sizes with which check-all runs the parts that would take hours. For other sizes, run a part as a target.
-SHORT_SIZES := SIMULATION_COMMANDS=50000 MODEL_COMMANDS=2000 FUZZ_TIME=5s MUTATIONS=5000000 YEARS_SEEDS=4 YEARS_EACH=10 WORK_OBJECTS=20000 \
-  API_EXAMPLES=10 UNATTENDED_YEARS=5 LATER_YEARS=5 SOAK_TIME=45s STORY='$(subst $() ,|,$(RACE_STORIES))'
-
-# These parts run beside the others, because most parts leave a processor idle much of the time.
-SECOND_LANE := race race-stories simulation model fuzz-short fuzz-responder zone-years work
-# These judge how long writes stop, so they run alone, at the end.
-TIMED_PARTS := cuts test-night soak-%
-CHECK_LOGS := bin/check-all
+# Its parts, in the lanes that .ci/check-all describes. Each is also a target. In the queue the longest come first.
+WAITING_PARTS := observers test-today test-escrow zonemaster test-recovery
+QUEUED_PARTS := later race promises unattended package-test test-systemd test-container fuzz-short test-migration customers people zones undo imports \
+  simulation model zone-years test-rdap test-accessibility test-api work sweep dns-diff fuzz-responder
+ALONE_PARTS := cuts test-night soak-kill soak-faults soak-slow soak-planet
+PARTS := $(WAITING_PARTS) $(QUEUED_PARTS) $(ALONE_PARTS)
+# The sizes with which it runs the parts that would take hours. For other sizes, run a part as a target.
+RELEASE_SIZES := SIMULATION_COMMANDS=50000 MODEL_COMMANDS=2000 FUZZ_TIME=5s MUTATIONS=5000000 YEARS_SEEDS=4 YEARS_EACH=10 WORK_OBJECTS=20000 \
+  API_EXAMPLES=10 UNATTENDED_YEARS=5 LATER_YEARS=5 SOAK_TIME=45s
+# Its seeds come from the commit. So each commit tries new ones, and a second run meets a failure again.
+COMMIT_SEEDS = $(shell git rev-parse HEAD | head -c 20 | sed 's/..../0x& /g' | xargs printf '%d ')
 
 .PHONY: check-all
-check-all: build test-program ## Run all checks that .ci/run leaves out, as root on Debian. PARTS="race dns-diff" chooses some.
+check-all: ## The release check: all that .ci/run leaves out, as root on Debian. A second run on a commit repeats only what has not passed.
 	$(if $(strip $(PARTS)),,$(error PARTS names no part))
-	@.ci/install all
-	@rm -rf $(CHECK_LOGS) && mkdir -p $(CHECK_LOGS)
-	@run() { for part; do \
-	  began=$$SECONDS; result=ok; \
-	  $(MAKE) --no-print-directory $$part STRICT=1 $(SHORT_SIZES) >$(CHECK_LOGS)/$$part.log 2>&1 || { result=FAIL; cat $(CHECK_LOGS)/$$part.log; }; \
-	  printf '%-4s %5d s  %s\n' $$result $$((SECONDS - began)) $$part | tee -a $(CHECK_LOGS)/summary; \
-	done; }; \
-	trap 'jobs -pr | xargs -r kill' EXIT; \
-	run $(filter $(SECOND_LANE),$(PARTS)) & run $(filter-out $(SECOND_LANE) $(TIMED_PARTS),$(PARTS)); wait; \
-	run $(filter $(TIMED_PARTS),$(PARTS)); \
-	echo; cat $(CHECK_LOGS)/summary; echo "$$SECONDS s in all; the output of each part is in $(CHECK_LOGS)"; \
-	[ "$$(grep -c '^ok' $(CHECK_LOGS)/summary)" = $(words $(PARTS)) ]
+	$(if $(UNKNOWN_PARTS),$(error there is no part $(UNKNOWN_PARTS)))
+	@.ci/part bin/check-all/prepare.log make --no-print-directory prepare-check-all
+	@WAITING='$(filter $(PARTS),$(WAITING_PARTS))' QUEUED='$(filter $(PARTS),$(QUEUED_PARTS))' ALONE='$(filter $(PARTS),$(ALONE_PARTS))' \
+	  WORKERS=$(PROCESSORS) .ci/check-all $(RELEASE_SIZES) SEEDS='$(COMMIT_SEEDS)'
+UNKNOWN_PARTS = $(filter-out $(WAITING_PARTS) $(QUEUED_PARTS) $(ALONE_PARTS),$(PARTS))
 
-.PHONY: long-stories
-long-stories: test-program api-tools ## Run the stories that `make test-stories` leaves out for their length.
-	@$(call go-test,-run '$(LONG_PATTERN)' $(STORY_PACKAGES))
+# What several parts need is made first, since they run beside each other.
+.PHONY: prepare-check-all
+prepare-check-all: build test-program
+	.ci/install all
+	$(MAKE) --no-print-directory api-tools ubl-rules package-tools $(DEBIAN_ROOT)
 
-# race-test is go-test with the race detector, also in the program that the tests run. A test may kill a node, so all reports go to files.
-race-test = $(COMPILE) build -race -buildvcs=false -o $(TEST_PROGRAM) ./cmd/cadastre && rm -rf bin/races && mkdir bin/races || exit; \
-  $(call go-test,-race $(1),GORACE="log_path='$(CURDIR)/bin/races/report' atexit_sleep_ms=0"); status=$$?; ! grep -rh '' bin/races && exit $$status
-race race-stories: TEST_PROGRAM := bin/race/cadastre
-race race-stories: TEST_LINK_FLAGS :=
-# All stories take hours under the race detector.
-race-stories: TEST_TIMEOUT := 180m
+# The release check names a file in PASSED_STORIES. The targets that run all stories add each that passes, and skip those that it has.
+test-today test-ahead: REPORT += $(if $(PASSED_STORIES),-passed '$(PASSED_STORIES)')
+SKIP_PASSED = $(if $(wildcard $(PASSED_STORIES)),|$(call exactly,TestStory,$(shell cat '$(PASSED_STORIES)')))
+
+# The stories that run under the race detector: parts of their names.
+RACE_STORY := $(call any-of,APIOnThreeNodes IncrementalBackup NodeRebuild OpenID MailAfterARestore RealChildren RealCluster RealNode RealReplica \
+  RaiseLevelAsks Operate DevJoin DevManualClock BadInputIs Hangup ForeignClients PagesOfOperations Filter ChainsChange NoListHas)
+RACE_STORIES = $(call stories-matching,$(RACE_STORY),$(STORY_FILES))
+# test/archtest proves that the deterministic packages start no goroutine, and it only reads the sources itself.
+RACE_PACKAGES = $(shell $(GO) list $(SLOWEST_FIRST) | sed 's/^cadastre/./' | grep -vE '^\./(fsm(/.*)?|registry(/.*)?|zone|test/archtest)$$')
 
 .PHONY: race
-race: ## Run the tests of `make test`, and the nodes that they start, under the race detector.
-	@$(call race-test,$(SHORT_TESTS))
-
-.PHONY: race-stories
-race-stories: ## The same for the stories, which takes hours. STORY=Backup chooses some.
-	@$(call race-test,$(STORIES))
+race: TEST_PROGRAM := bin/race/cadastre
+race: TEST_LINK_FLAGS :=
+# All stories take hours under the race detector.
+race: TEST_TIMEOUT := 180m
+# A test may kill a node, so all reports go to files.
+race: ## Run the tests of `make test`, some stories and their nodes under the race detector. RACE_STORY=Backup chooses other stories.
+	@$(COMPILE) build -race -buildvcs=false -o $(TEST_PROGRAM) ./cmd/cadastre
+	@rm -rf bin/races && mkdir bin/races
+	@$(call go-test,-race -short -parallel 4 -run '.' -skip '$(call leaving-stories,$(RACE_STORIES))' $(RACE_PACKAGES),\
+	  GORACE="log_path='$(CURDIR)/bin/races/report' atexit_sleep_ms=0"); status=$$?; ! grep -rh '' bin/races && exit $$status
 
 .PHONY: test-escrow
 test-escrow: test-program ## Deposits from real nodes that are killed at each step, to a server that fails, fills and hangs.
@@ -334,27 +342,37 @@ unattended: test-program ## Leave three nodes alone for UNATTENDED_YEARS of a sh
 LATER_YEARS ?= 1 5
 # The underscore hides the link to GOROOT in this directory from the pattern ./...
 LATER_DIR := bin/_later
-# It leaves out the tests that depend on the clock of a program that is not built from this module, such as a resolver or a TLS client,
+# It leaves to `make test-today` the tests that depend on the clock of a program that is not built from this module, such as a resolver,
 OTHER_CLOCK_TESTS := GnuPG MessageWithoutIntegrityPacket ToolsAgree $(addprefix Story, \
-  APIGeneratedClient BeforeAChange BehindNginx CertificateInBrowser ChainsChangeUnderSignatures \
-  ForeignClientRestoresADomain ForeignClients ImportZone KnotPassesARollover KnotRollsByItself KnotSigns \
-  OfTheSenderThatWasDownAtMidnight OperationsDocument/staff Parking \
+  APIGeneratedClient BeforeAChange BehindNginx CertificateInBrowser ChainsChangeUnderSignatures CSKRollsBehindKnot \
+  ForeignClientRestoresADomain ForeignClients ImportZone KnotHoldsBackABadSignature KnotPassesARollover KnotRollsByItself KnotSigns \
+  OfTheSenderThatWasDownAtMidnight OperationsDocument Parking \
   PortalTakesPastedValues ProductionPage RealChildren RecoveryOfSettings RecoveryOverSFTP RollbackAndNewServers SecondariesFollow \
   SecondariesFollowAMovedZone SecondariesFollowARestoredZone SetupAppliesTheFile SetupByFlags UnboundValidates ZonemasterAgrees)
-# and those that depend on the dates that the kernel gives to files. All are whole names without the prefix Test.
+# those that depend on the dates that the kernel gives to files,
 FILE_DATE_TESTS := KeysThatAreNotAdopted
-LATER_PATTERN = $(subst $() ,|,$(patsubst %,^Test%$$,$(strip $(OTHER_CLOCK_TESTS) $(FILE_DATE_TESTS))))
+# those that compile another program, which would be compiled once more for the other clock,
+COMPILING_TESTS := $(addprefix Story,BuildsWithoutCgo LiveThroughAYear Promises RollingUpgrade)
+# and those that wait for minutes, and would hold up the others. All are whole names without the prefix Test.
+WAITING_TESTS := StoryOutage
+TODAYS_TESTS = $(OTHER_CLOCK_TESTS) $(FILE_DATE_TESTS) $(COMPILING_TESTS) $(WAITING_TESTS)
 
 .PHONY: later
-later: api-tools ubl-rules ## Run the tests and stories with the wall clock ahead by each of the LATER_YEARS; on Linux.
-	@echo "Left out for another program's clock: $(OTHER_CLOCK_TESTS)"
-	@echo "Left out for the dates of files: $(FILE_DATE_TESTS)"
-	@echo 'Left out for their length, as in make test-stories: $(LONG_STORIES)'
+later: api-tools ubl-rules ## Run the tests and stories at their full sizes, with the wall clock ahead by each of the LATER_YEARS; on Linux.
 	@rm -rf $(LATER_DIR) && mkdir -p $(LATER_DIR) && $(GO) run ./test/wallclock/overlay $(LATER_DIR) >$(LATER_DIR)/environment
 	@. $(LATER_DIR)/environment || exit; status=0; for years in $(LATER_YEARS); do days=$$((years * 365)); echo "$$days days ahead"; \
 	  GOFLAGS="$$GOFLAGS -ldflags=-X=time.daysAhead=$$days" CADASTRE_TEST_DAYS_AHEAD=$$days \
-	    $(MAKE) --no-print-directory --keep-going test test-stories TEST_PROGRAM=$(LATER_DIR)/cadastre STORY=. || status=1; \
+	    $(MAKE) --no-print-directory test-ahead TEST_PROGRAM=$(LATER_DIR)/cadastre || status=1; \
 	done; exit $$status
+
+.PHONY: test-ahead
+test-ahead: test-program
+	@$(call go-test,-parallel 4 -run '.' -skip '$(OWN_TARGET_TESTS)|$(call exactly,Test,$(TODAYS_TESTS))$(SKIP_PASSED)' $(SLOWEST_FIRST))
+
+.PHONY: test-today
+test-today: test-program api-tools ## Run at their full sizes the tests and stories that `make later` leaves out.
+	@$(call go-test,-parallel 3 -run '$(call exactly,Test,$(TODAYS_TESTS))' -skip '^$$$(SKIP_PASSED)' \
+	  $(call packages-with,Test($(call any-of,$(TODAYS_TESTS)))\b))
 
 WORK_OBJECTS ?= 100000
 

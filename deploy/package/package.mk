@@ -118,7 +118,7 @@ package-test: $(DEBIAN_ROOT) ## Type the manual's first commands into a clean De
 	rm -rf bin/installed && $(MAKE) install DESTDIR=bin/installed
 	$(GO) mod download
 	$(ISOLATED) $(MAKE) --no-print-directory run-package-tests
-	rm -rf bin/clone && git clone -q . bin/clone && cd bin/clone && GOFLAGS= GOBIN="$$PWD" $(GO) install ./cmd/cadastre && ./cadastre demo
+	rm -rf bin/clone && git clone -q . bin/clone && cd bin/clone && GOBIN="$$PWD" $(GO) install ./cmd/cadastre && ./cadastre demo
 	@if [ ! -e .git ]; then echo "SKIPPED: packages are compared with those of a clone; this is none"; $(if $(STRICT),exit 1;) else \
 	  $(MAKE) -C bin/clone package PACKAGE_ARCHES=$$($(GO) env GOARCH) && cmp $(DIST)/SHA256SUMS bin/clone/$(DIST)/SHA256SUMS || \
 	  { echo "a clone gives other packages, as it must while there are changes that are not committed"; exit 1; }; fi

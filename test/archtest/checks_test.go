@@ -18,12 +18,12 @@ import (
 // reach, beside the benchmarks.
 var notChecks = []string{
 	// They run other targets, or some of their tests.
-	"check", "check-all", "test-console", "demo",
+	"check", "check-all", "test-full", "test-stories", "test-console", "demo",
 	// They write files.
 	"generate", "reference", "console-files", "freeze-level", "upgrade-data", "keep-released", "fill",
 	// It needs the Internet.
 	"vuln",
-	"help", "help-all", "run",
+	"help", "help-all", "list-stories", "run",
 }
 
 // runMake returns what make prints, whatever the make that runs this test was told.
@@ -58,7 +58,7 @@ func readMakefile(t *testing.T) makefile {
 }
 
 func (m makefile) runsGoTest(target string) bool {
-	return regexp.MustCompile(`call (go|race)-test|(\bgo|\)) test `).MatchString(m.recipes[target])
+	return regexp.MustCompile(`call go-test|(\bgo|\)) test `).MatchString(m.recipes[target])
 }
 
 // calledIn returns the targets that a script or recipe passes to make.
@@ -72,7 +72,7 @@ func (m makefile) calledIn(script string) (targets []string) {
 
 // checked returns the targets that .ci/run and `make check-all` reach.
 func (m makefile) checked(t *testing.T) []string {
-	targets := slices.Concat(m.calledIn(readPage(t, ".ci/run")), m.parts)
+	targets := slices.Concat(m.calledIn(readPage(t, ".ci/run")), m.parts, []string{"prepare-check-all"})
 	for i := 0; i < len(targets); i++ {
 		for _, next := range slices.Concat(strings.Fields(m.prerequisites[targets[i]]), m.calledIn(m.recipes[targets[i]])) {
 			if !slices.Contains(targets, next) && next != "|" {
@@ -90,7 +90,7 @@ func TestEveryTargetIsRun(t *testing.T) {
 		isDescribed := strings.Contains("\n"+help, "\n  "+target+" ")
 		runsTests := m.runsGoTest(target) || slices.Contains(strings.Split(target, "-"), "test") || strings.Contains(recipe, "$(BENCH)")
 		if (isDescribed || runsTests) && !strings.HasPrefix(target, "bench") && !slices.Contains(checked, target) && !slices.Contains(notChecks, target) {
-			t.Errorf("neither .ci/run nor `make check-all` runs `make %s`: add it to PARTS in test/checks.mk", target)
+			t.Errorf("neither .ci/run nor `make check-all` runs `make %s`: add it to the parts in test/checks.mk", target)
 		}
 	}
 	for _, target := range slices.Concat(notChecks, m.parts) {
@@ -100,7 +100,7 @@ func TestEveryTargetIsRun(t *testing.T) {
 	}
 	local := m.calledIn(m.recipes["check"])
 	for _, target := range m.calledIn(readPage(t, ".ci/run")) {
-		if !slices.Contains(local, target) && !strings.Contains(m.recipes[target], "pip install") {
+		if !slices.Contains(local, target) && target != "test-program" && !strings.Contains(m.recipes[target], "pip install") {
 			t.Errorf("`make check` leaves out %s, which .ci/run runs", target)
 		}
 	}
@@ -170,7 +170,7 @@ func packagesWithSizes(t *testing.T) map[string]bool {
 // Tests that measure or write data need a target of any kind.
 func TestEveryTestIsRun(t *testing.T) {
 	m := readMakefile(t)
-	checked := m.selectionsOf(t, m.checked(t))
+	checked := m.selectionsOf(t, m.checked(t), "WITH_STORIES=1")
 	others := m.selectionsOf(t, slices.DeleteFunc(slices.Sorted(maps.Keys(m.recipes)), func(target string) bool {
 		return !strings.HasPrefix(target, "bench-") && target != "upgrade-data"
 	}), "RELEASE=next")
@@ -196,7 +196,7 @@ func TestEveryTestIsRun(t *testing.T) {
 				selections = others
 			}
 			if !slices.ContainsFunc(selections, func(one selection) bool { return one.has(s.pkg, name) && !(one.isShort && hasSizes[s.pkg]) }) {
-				t.Errorf("%s: no target runs %s at its full size; see OTHER_TESTS in test/checks.mk", s.path, name)
+				t.Errorf("%s: no target runs %s at its full size; see OWN_TARGET_TESTS in test/checks.mk", s.path, name)
 			}
 			if strings.HasPrefix(name, "Fuzz") && !slices.Contains(fuzzed, s.pkg) {
 				t.Errorf("%s: `make fuzz-short` leaves out %s", s.path, name)
@@ -205,5 +205,56 @@ func TestEveryTestIsRun(t *testing.T) {
 	}
 	if count < 1000 {
 		t.Errorf("only %d tests were found", count)
+	}
+}
+
+// listStories returns the names of all stories without their prefix. A name that two packages have is there twice.
+func listStories(t *testing.T) (names []string) {
+	for line := range strings.Lines(runMake(t, "--no-print-directory", "list-stories")) {
+		_, name, _ := strings.Cut(strings.TrimSpace(line), " ")
+		names = append(names, name)
+	}
+	if len(names) < 100 {
+		t.Fatalf("only these stories were found: %q", names)
+	}
+	return names
+}
+
+// TestStoriesHaveUniqueNames lets lists name a story without its package. Otherwise the release check
+// would skip a story because its namesake has passed.
+func TestStoriesHaveUniqueNames(t *testing.T) {
+	isTaken := map[string]bool{}
+	for _, name := range listStories(t) {
+		if isTaken[name] {
+			t.Errorf("two packages have a TestStory%s", name)
+		}
+		isTaken[name] = true
+	}
+}
+
+// TestQuickStoriesCoverPromisesAndInterfaces reads the list of the stories that .ci/run runs. Each group in it
+// begins with a line such as "# Promise 3: ..." or "# Interface: EPP".
+func TestQuickStoriesCoverPromisesAndInterfaces(t *testing.T) {
+	list := readPage(t, "test/quick-stories.txt")
+	stories := listStories(t)
+	for _, name := range strings.Fields(regexp.MustCompile(`#.*`).ReplaceAllString(list, "")) {
+		if !slices.Contains(stories, name) {
+			t.Errorf("test/quick-stories.txt names %s, which is no story", name)
+		}
+	}
+	var headings []string
+	for _, promise := range regexp.MustCompile(`(?m)^## (\d+)\. `).FindAllStringSubmatch(readPage(t, "docs/promises.md"), -1) {
+		headings = append(headings, "Promise "+promise[1]+":")
+	}
+	if len(headings) != 10 {
+		t.Errorf("docs/promises.md has these promises: %q", headings)
+	}
+	for _, name := range []string{"EPP", "DNS", "WHOIS", "RDAP", "command line", "HTTP API", "console", "site", "mail", "webhooks", "deposits", "metrics"} {
+		headings = append(headings, "Interface: "+name)
+	}
+	for _, heading := range headings {
+		if !regexp.MustCompile(`(?m)^# ` + heading + `.*\n\w`).MatchString(list) {
+			t.Errorf("test/quick-stories.txt has no story under %q", heading)
+		}
 	}
 }

@@ -46,7 +46,7 @@ func (s *story) loseQuorum(length time.Duration) {
 // TestStoryOutage loses the quorum for five real minutes, since a manual clock has no outages. The sponsor of a
 // name gets that time back to answer a transfer, and a drop that was announced for a later day stays.
 func TestStoryOutage(t *testing.T) {
-	if !enterNetwork(t) {
+	if !enterNetwork(t, buildPresent) {
 		return
 	}
 	s := newStory(startRegistry(t, os.Getenv(programVariable), time.Time{}), *firstSeed)

@@ -28,7 +28,7 @@ const (
 	// lastRelease is the commit of 0.9.0. If the variable is set, it names a program that was built from it.
 	lastRelease         = "b51e3dd4"
 	lastReleaseVariable = "CADASTRE_TEST_LAST_RELEASE"
-	programVariable     = "CADASTRE_TEST_BINARY"
+	programVariable     = devcluster.BinaryVariable
 
 	day = 24 * time.Hour
 	// longestStep is below the 44 days that a customer's name waits for the bank's statement.
@@ -93,7 +93,7 @@ func (f facts) clone() facts {
 
 // TestStoryPromises takes -seed, -seeds and -months. A seed decides what everybody does, but not how the faults meet it.
 func TestStoryPromises(t *testing.T) {
-	if !enterNetwork(t) {
+	if !enterNetwork(t, buildPresent, buildLastRelease) {
 		return
 	}
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
@@ -107,33 +107,44 @@ func TestStoryPromises(t *testing.T) {
 }
 
 // enterNetwork runs the test again in a network namespace of its own, and reports whether this is that run.
-func enterNetwork(t *testing.T) bool {
+// The programs are built before, since no module can be fetched inside the namespace.
+func enterNetwork(t *testing.T, builds ...func(*testing.T)) bool {
 	if os.Geteuid() != 0 {
 		t.Skip("SKIPPED: network namespaces and disks need root")
 	}
-	buildPrograms(t)
+	for _, build := range builds {
+		build(t)
+	}
 	return dnslab.Enter(t, "nsenter", "mkfs.ext4", "fsfreeze", "ldns-verify-zone", "nsd") != nil
 }
 
-// buildPrograms names both programs in the environment, since no module can be fetched inside the namespace.
-func buildPrograms(t *testing.T) {
+func buildPresent(t *testing.T) {
 	program, err := devcluster.Build(t.Context(), t.TempDir())
+	nameProgram(t, programVariable, program, err)
+}
+
+// buildLastRelease provides the program with which the story begins. Under -short that is the present one,
+// so that nothing is compiled, and the upgrade only restarts the nodes.
+func buildLastRelease(t *testing.T) {
+	switch {
+	case os.Getenv(lastReleaseVariable) != "":
+	case testing.Short():
+		nameProgram(t, lastReleaseVariable, os.Getenv(programVariable), nil)
+	case exec.Command("git", "cat-file", "-e", lastRelease).Run() != nil:
+		t.Skipf("SKIPPED: this checkout lacks the commit %s to upgrade from (a shallow clone, or no clone)", lastRelease)
+	default:
+		release, err := devcluster.BuildCommit(t.Context(), t.TempDir(), lastRelease)
+		nameProgram(t, lastReleaseVariable, release, err)
+	}
+}
+
+// nameProgram puts the result of a build into the environment.
+func nameProgram(t *testing.T, variable, program string, err error) {
+	if err == nil {
+		err = os.Setenv(variable, program) // t.Setenv forbids parallel subtests
+	}
 	if err != nil {
 		t.Fatal(err)
-	}
-	release := os.Getenv(lastReleaseVariable)
-	if release == "" {
-		if exec.Command("git", "cat-file", "-e", lastRelease).Run() != nil {
-			t.Skipf("SKIPPED: this checkout lacks the commit %s to upgrade from (a shallow clone, or no clone)", lastRelease)
-		}
-		if release, err = devcluster.BuildCommit(t.Context(), t.TempDir(), lastRelease); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for variable, value := range map[string]string{programVariable: program, lastReleaseVariable: release} {
-		if err := os.Setenv(variable, value); err != nil { // t.Setenv forbids parallel subtests
-			t.Fatal(err)
-		}
 	}
 }
 

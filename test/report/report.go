@@ -27,7 +27,9 @@ const (
 	// namedTests is how many tests the summary names for each reason for a skip.
 	namedTests = 3
 	// slowestShown is how many of the slowest tests, and of the slowest packages, the summary names.
-	slowestShown = 8
+	slowestShown = 10
+	// storyPrefix begins the name of a story. What follows it is unique among all packages.
+	storyPrefix = "TestStory"
 )
 
 // event is a line of `go test -json`; see `go doc test2json`.
@@ -43,6 +45,7 @@ type result struct {
 	passed map[string]bool // subtests that passed or were skipped
 	// explained has the tests and subtests that gave a reason for a skip.
 	explained map[string]bool
+	hasSkip   bool
 	// subtestSeconds is the sum over the subtests. The time of a test leaves out those that run in parallel.
 	subtestSeconds float64
 }
@@ -67,6 +70,8 @@ func (r *result) failedOutput() (lines []string) {
 type report struct {
 	out                               io.Writer
 	isStrict, isIncomplete, isVerbose bool
+	// passedStories gets the name of each story that has passed without a skip, as soon as it has.
+	passedStories io.Writer
 
 	running  map[string]*result  // by name
 	skips    map[string][]string // names of tests by reason
@@ -78,7 +83,10 @@ type report struct {
 }
 
 func newReport(out io.Writer) *report {
-	return &report{out: out, running: map[string]*result{}, skips: map[string][]string{}, hasTests: map[string]bool{}, hasFailure: map[string]bool{}}
+	return &report{
+		out: out, passedStories: io.Discard,
+		running: map[string]*result{}, skips: map[string][]string{}, hasTests: map[string]bool{}, hasFailure: map[string]bool{},
+	}
 }
 
 func (r *report) printf(format string, args ...any) {
@@ -118,7 +126,7 @@ func (r *report) add(e event) {
 		r.running[name] = res
 	}
 	if e.Action == "skip" && e.Test != "" && !res.explained[e.Test] {
-		r.noteSkip("no reason was given", name)
+		r.noteSkip("no reason was given", res)
 	}
 	switch {
 	case e.Action == "output":
@@ -138,7 +146,7 @@ func (r *report) add(e event) {
 
 func (r *report) addOutput(res *result, e event) {
 	if _, reason, found := strings.Cut(e.Output, skipMark); found {
-		r.noteSkip(strings.TrimSpace(reason), res.name)
+		r.noteSkip(strings.TrimSpace(reason), res)
 		res.explained[e.Test] = true
 	}
 	if !strings.HasPrefix(e.Output, "=== ") {
@@ -146,9 +154,10 @@ func (r *report) addOutput(res *result, e event) {
 	}
 }
 
-func (r *report) noteSkip(reason, name string) {
-	if !slices.Contains(r.skips[reason], name) {
-		r.skips[reason] = append(r.skips[reason], name)
+func (r *report) noteSkip(reason string, res *result) {
+	res.hasSkip = true
+	if !slices.Contains(r.skips[reason], res.name) {
+		r.skips[reason] = append(r.skips[reason], res.name)
 	}
 }
 
@@ -166,6 +175,7 @@ func (r *report) endTest(pkg string, res *result, e event) {
 		r.skipped++
 	default:
 		r.passed++
+		r.keepIfStory(res, e.Test)
 	}
 	if r.isVerbose {
 		for _, line := range res.lines {
@@ -173,6 +183,13 @@ func (r *report) endTest(pkg string, res *result, e event) {
 		}
 	} else if seconds >= slowSeconds {
 		r.printf("     %6.1f s  %s\n", seconds, res.name)
+	}
+}
+
+// keepIfStory adds a test that has passed to passedStories, if it is a story and has left nothing out.
+func (r *report) keepIfStory(res *result, test string) {
+	if story, isStory := strings.CutPrefix(test, storyPrefix); isStory && !res.hasSkip {
+		_, _ = fmt.Fprintln(r.passedStories, story) // or else the next run repeats it
 	}
 }
 
@@ -209,9 +226,9 @@ func (r *report) fail(res *result) {
 	r.printf("FAIL %s\n%s", res.name, strings.Join(res.failedOutput(), ""))
 }
 
-// printSlowest lists the slowest of the timings, unless there is nothing to choose from.
+// printSlowest lists the slowest of the timings.
 func (r *report) printSlowest(heading string, all []timing) {
-	if len(all) < 2 {
+	if len(all) == 0 {
 		return
 	}
 	slices.SortStableFunc(all, func(a, b timing) int { return cmp.Compare(b.seconds, a.seconds) })

@@ -119,3 +119,27 @@ Slowest tests:
 		t.Errorf("the report is:\n%s\nwant it to end with:\n%s", &out, want)
 	}
 }
+
+// TestOnlyWholeStoriesAreKept shows which stories a second run of the release check may leave out.
+func TestOnlyWholeStoriesAreKept(t *testing.T) {
+	const events = `{"Action":"pass","Package":"cadastre/a","Test":"TestStoryWhole/part"}
+{"Action":"pass","Package":"cadastre/a","Test":"TestStoryWhole"}
+{"Action":"pass","Package":"cadastre/a","Test":"TestNoStory"}
+{"Action":"fail","Package":"cadastre/a","Test":"TestStoryFailed"}
+{"Action":"skip","Package":"cadastre/a","Test":"TestStorySkipped"}
+{"Action":"skip","Package":"cadastre/a","Test":"TestStoryWithSkippedPart/part"}
+{"Action":"pass","Package":"cadastre/a","Test":"TestStoryWithSkippedPart"}
+{"Action":"output","Package":"cadastre/a","Test":"TestStoryWithoutACheck","Output":"SKIPPED: dig is not installed"}
+{"Action":"pass","Package":"cadastre/a","Test":"TestStoryWithoutACheck"}
+{"Action":"pass","Package":"cadastre/a","Test":"TestStoryInterrupted/part"}
+`
+	var out, kept strings.Builder
+	r := newReport(&out)
+	r.passedStories = &kept
+	if err := r.read(strings.NewReader(events)); err != nil {
+		t.Fatal(err)
+	}
+	if kept.String() != "Whole\n" {
+		t.Errorf("kept as passed: %q", &kept)
+	}
+}

@@ -1,5 +1,5 @@
-// Package size lets a test do less under -short, as in `make test`. `make test-full` finds the
-// packages that import it, and runs their tests at the full size.
+// Package size lets a test do less under -short, as in `make test`. The release check runs it at
+// the full size. So does `make test-full`, which finds the packages that import this one.
 package size
 
 import "testing"
