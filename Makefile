@@ -126,13 +126,6 @@ upgrade-data: ## Keep data of release RELEASE, which the present sources must be
 keep-released: build ## At a release: add what the program offers (verbs, keys, metrics, output, API, templates) to the lists of what stays.
 	CADASTRE_KEEP_RELEASED=$(CURDIR)/$(BIN) $(GO) test ./test/e2e ./node ./outbox/mail ./query/texts -run '^Test(Story)?Released' -count 1
 
-# How many delegations `make bench NAME=sign` signs.
-SIGN_DELEGATIONS ?= 1000000
-
-.PHONY: bench-sign
-bench-sign: ## The first signing of a zone of SIGN_DELEGATIONS delegations, then publications one by one; some minutes to fill it.
-	$(BENCH) sign -domains $(SIGN_DELEGATIONS) $(ARGS)
-
 # How many delegations `make bench NAME=import` imports.
 IMPORT_DELEGATIONS ?= 1000000
 
@@ -164,10 +157,6 @@ RDDS_SECONDS ?= 10
 bench-rdds: ## Measure RDAP and WHOIS on one core, beside nginx with a file of the same size (Debian: nginx-light).
 	CADASTRE_BENCH_RDDS=$(RDDS_DOMAINS) CADASTRE_BENCH_SECONDS=$(RDDS_SECONDS) $(GO) test ./rdap -run '^TestBenchRDDS$$' -count 1 -v -timeout 60m
 
-.PHONY: bench-rehearse
-bench-rehearse: ## Measure a rehearsal of 400 days of 100 000 names, 60 % of them signed.
-	$(BENCH) rehearse $(ARGS)
-
 .PHONY: bench-publish
 bench-publish: build ## Measure create acknowledged -> referral served by all nodes, over 500 creates.
 	$(BENCH) publish -bin $(BIN) $(ARGS)
@@ -176,10 +165,6 @@ bench-publish: build ## Measure create acknowledged -> referral served by all no
 .PHONY: bench-race
 bench-race: build ## Ten registrars race for 1000 names that become free at one instant, beside one that does its usual work.
 	$(BENCH) race -bin $(BIN) $(ARGS)
-
-.PHONY: bench-retention
-bench-retention: build ## Latency of creates while retention walks over a million contacts, against that at rest.
-	$(BENCH) retention -bin $(BIN) $(ARGS)
 
 .PHONY: bench-scale
 bench-scale: build ## One node at several sizes: times, memory, disk, rates, backups, DNS; then growth over ten years. It needs ARGS="-dir DIR", and keeps the data there.
@@ -225,37 +210,6 @@ fill: build ## Make a stopped dev cluster of FILL_DOMAINS domains in FILL_DIR, f
 .PHONY: bench-sweep
 bench-sweep: build ## Every page, route and reading command on a registry that is a year old, at 10 000 and 100 000 names; on Linux.
 	$(BENCH) sweep -bin $(BIN) $(ARGS)
-
-.PHONY: bench-console
-bench-console: build ## What ten users of the console cost DNS and EPP, on the cluster that `make fill` has made in FILL_DIR.
-	$(BENCH) console -bin $(BIN) -dir $(FILL_DIR) $(ARGS)
-
-.PHONY: bench-undo
-bench-undo: build ## Redirect 100 000 names of the cluster in FILL_DIR, and measure their undo until DNS is right again.
-	$(BENCH) undo -bin $(BIN) -dir $(FILL_DIR) $(ARGS)
-
-.PHONY: bench-webhooks
-bench-webhooks: build ## The rate of creates with ten webhooks, one of them hanging, against that without.
-	$(BENCH) webhooks -bin $(BIN) $(ARGS)
-
-.PHONY: bench-direct
-bench-direct: build ## Latency of creates and login links while 100 000 direct customers get payment requests.
-	$(BENCH) direct -bin $(BIN) $(ARGS)
-
-.PHONY: bench-follow
-bench-follow: build ## Time of the last import into a following TLD, and of going live.
-	$(BENCH) follow -bin $(BIN) $(ARGS)
-
-.PHONY: bench-apply
-bench-apply: ## CPU time of applying a create on one node at 10 000 and at 1 000 000 domains, beside 300 TLDs and beside long lists, and checkpoints.
-	$(BENCH) apply $(ARGS)
-
-# How many domains `make bench NAME=escrow` deposits.
-ESCROW_DOMAINS ?= 1000000
-
-.PHONY: bench-escrow
-bench-escrow: build ## Time and memory of a deposit of ESCROW_DOMAINS domains with contacts into one node and out again, and of a tenth of that.
-	$(BENCH) escrow -bin $(BIN) -domains $(ESCROW_DOMAINS) $(ARGS)
 
 .PHONY: bench-join
 bench-join: build ## Measure the join of a node at a million domains while registrars write.

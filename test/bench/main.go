@@ -9,21 +9,12 @@ import (
 	"os/signal"
 	"slices"
 
-	"cadastre/test/bench/apply"
-	"cadastre/test/bench/console"
-	"cadastre/test/bench/direct"
 	"cadastre/test/bench/eppload"
-	"cadastre/test/bench/escrow"
 	"cadastre/test/bench/failover"
 	"cadastre/test/bench/fill"
 	"cadastre/test/bench/join"
 	"cadastre/test/bench/publish"
 	"cadastre/test/bench/race"
-	"cadastre/test/bench/rehearse"
-	"cadastre/test/bench/retention"
-	"cadastre/test/bench/sign"
-	"cadastre/test/bench/undo"
-	"cadastre/test/bench/webhooks"
 )
 
 type subcommand struct {
@@ -33,30 +24,20 @@ type subcommand struct {
 }
 
 var subcommands = []subcommand{
-	{"apply", apply.Run, "CPU time of applying a create on one node, at several sizes"},
-	{"console", console.Run, "what users of the console cost DNS and EPP, on a filled cluster"},
-	{"direct", direct.Run, "latency of creates and login links while direct customers get payment requests"},
 	{"dns", runDNS, "the DNS answers of a node beside NSD, Knot and an echo server"},
 	{"epp", eppload.Run, "throughput and latency of EPP beside etcd"},
-	{"escrow", escrow.Run, "time and memory of a deposit, imported and written"},
-	{"follow", escrow.RunFollow, "time of the last import into a following TLD, and of going live"},
 	{"failover", failover.Run, "time from killing the leader to the next create"},
-	{"fill", fill.Run, "make a filled dev cluster for console, join and undo"},
+	{"fill", fill.Run, "make a filled dev cluster for join"},
 	{"guard", runGuard, "creates, checks, import and DNS beside the last release"},
 	{"join", join.Run, "backups and the join of a node while registrars write"},
-	{"undo", undo.Run, "time until redirected names are right again, on a filled cluster"},
 	{"night", runNight, "operational failures on a cluster that was set up by hand; needs root"},
 	{"planet", runPlanet, "commands, publication and failover of distant nodes, beside etcd; needs root"},
 	{"publish", publish.Run, "time from a create until all nodes serve it"},
-	{"rehearse", rehearse.Run, "400 days of a large signed registry in a rehearsal"},
 	{"race", race.Run, "ten registrars race for names that become free at one instant"},
-	{"retention", retention.Run, "latency of creates while retention walks over a million contacts"},
 	{"scale", runScale, "times, memory, disk and rates of one node at several sizes"},
-	{"sign", sign.Run, "the first signing of a large zone, then single publications"},
 	{"signer", runSigner, "the import of a zone file until it is served, beside Knot's signer"},
 	{"soak", runSoak, "random faults under load; needs root"},
 	{"sweep", runSweep, "every page, route and reading command on an aged registry, at two sizes"},
-	{"webhooks", webhooks.Run, "the rate of creates with ten webhooks, one of them hanging"},
 	{"week", runWeek, "traffic to a replica and NSD behind a slow link, over a week with a rollover; needs root"},
 }
 

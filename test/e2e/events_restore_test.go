@@ -16,7 +16,6 @@ import (
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/query/events"
 	"cadastre/test/await"
-	"cadastre/test/bench/load"
 	"cadastre/test/devtest"
 )
 
@@ -37,7 +36,7 @@ func TestStoryEventsAfterARestore(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1")
 	info, backup := c.Info(), filepath.Join(t.TempDir(), "backup")
-	receiver, err := load.NewReceiver(t.Context(), c.Running(), info)
+	receiver, err := startReceiver(t.Context(), c.Running(), info)
 	noError(t, err)
 	defer receiver.Close()
 	noError(t, receiver.Add(t.Context(), "hook", "--type", "domain.*"))

@@ -150,10 +150,10 @@ func TestStoryEventsOutlastLeaders(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t))
 	info := c.Info()
-	receiver, err := load.NewReceiver(t.Context(), c.Running(), info)
+	receiver, err := startReceiver(t.Context(), c.Running(), info)
 	noError(t, err)
 	defer receiver.Close()
-	noError(t, errors.Join(receiver.Add(t.Context(), "hook", "--type", "domain.*"), receiver.Add(t.Context(), load.Hanging)))
+	noError(t, errors.Join(receiver.Add(t.Context(), "hook", "--type", "domain.*"), receiver.Add(t.Context(), hangingWebhook)))
 	client, last := newFeedClient(t, info, info.Operator), "last."+info.TLDs[0]
 	var start api.EventFeed
 	_, err = client.call(info.Nodes[0], "GET", "/v1/events?after=now", "", &start)

@@ -24,7 +24,6 @@ import (
 	"cadastre/query/invoice"
 	"cadastre/registry/policy"
 	"cadastre/test/await"
-	"cadastre/test/bench/load"
 	"cadastre/test/clitest"
 	"cadastre/test/devtest"
 	"cadastre/test/tmchtest"
@@ -38,7 +37,7 @@ type featureSession struct {
 	*session
 	info     *devcluster.Info
 	site     *launchSite
-	receiver *load.Receiver
+	receiver *webhookReceiver
 }
 
 // useEveryFeature starts a registry of one node and plays featuresScript.
@@ -116,7 +115,7 @@ func (s *featureSession) connect() {
 	config = fmt.Appendf(config, "\n[tmch]\nurl = %q\nlogin_dir = %q\npgp_key_file = %q\n[escrow]\npgp_key_file = %q\nicann_url = %q\nicann_password_dir = %[2]q\n",
 		db.URL, filepath.Dir(clitest.TempFile(t, "marks", "n1:"+tmchtest.Password)), s.write("tmch.asc", string(key)), s.values["pgp"], icann.URL)
 	noError(t, os.WriteFile(node.Config, config, 0o600))
-	s.receiver, err = load.NewReceiver(t.Context(), s.c.Running(), s.c.Info())
+	s.receiver, err = startReceiver(t.Context(), s.c.Running(), s.c.Info())
 	noError(t, err)
 	t.Cleanup(s.receiver.Close)
 	s.values["receiver"] = icann.Listener.Addr().String()

@@ -16,7 +16,6 @@ import (
 	"cadastre/internal/devcluster"
 	"cadastre/registry"
 	"cadastre/test/await"
-	"cadastre/test/bench/load"
 	"cadastre/test/clitest"
 	"cadastre/test/devtest"
 	"cadastre/test/smtptest"
@@ -96,7 +95,7 @@ func startYear(t *testing.T, start time.Time, files map[string]string) *yearStor
 	y.values["policy"], y.values["backups"] = files["xa.toml"], t.TempDir()
 	y.colleague = operatorOf(t, c, "colleague", t.TempDir(), "n1")[2:]
 	var err error
-	y.receiver, err = load.NewReceiver(t.Context(), c.Running(), y.info)
+	y.receiver, err = startReceiver(t.Context(), c.Running(), y.info)
 	noError(t, err)
 	t.Cleanup(y.receiver.Close)
 	noError(t, y.receiver.Add(t.Context(), "year"))

@@ -49,12 +49,8 @@ type Config struct {
 	// At is when the domains are registered; default now. Registry time never goes back, so
 	// that an earlier time has no effect on a state that is past it.
 	At time.Time
-	// Over spreads the registrations over this time from At on.
-	Over time.Duration
 	// SignedPercent of the domains have a DS record; 0 means 5.
 	SignedPercent int
-	// IsRetail gives each domain a registrant of its own and a term of one year.
-	IsRetail bool
 	// Progress is called now and then with the domains made so far; nil is allowed.
 	Progress func(domains int)
 }
@@ -197,9 +193,6 @@ func (f *filler) fill(ctx context.Context, filled *Filled) error {
 	commands := make(chan []*fsmpb.Command, queuedBatches)
 	maker := newMaker(f.cfg.Seed, f.tld, f.registrar)
 	maker.signedPercent = cmp.Or(f.cfg.SignedPercent, maker.signedPercent)
-	if f.cfg.IsRetail {
-		maker.domainsPerContact, maker.maxYears = 1, 1
-	}
 	go func() {
 		defer close(commands)
 		maker.run(ctx, f.cfg.Domains, commands)
@@ -216,7 +209,6 @@ func (f *filler) fill(ctx context.Context, filled *Filled) error {
 		}
 		domains := countDomains(batch)
 		made, unpublished = made+domains, unpublished+domains
-		f.now = f.now.Add(f.cfg.Over / time.Duration(f.cfg.Domains) * time.Duration(domains))
 		if unpublished >= dirtyBeforePublication || made == f.cfg.Domains {
 			publications, err := f.publish()
 			if err != nil {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"cadastre/internal/devcluster"
+	"cadastre/internal/pause"
 	"cadastre/registry"
 	"cadastre/test/bench/bulk"
 	"cadastre/test/bench/load"
@@ -20,6 +21,9 @@ import (
 
 // maxDuration is the target for a closing.
 const maxDuration = time.Minute
+
+// quietTime is for how long no name must have been published before anything is measured.
+const quietTime = 5 * time.Second
 
 type bench struct {
 	registrars, rows int
@@ -127,7 +131,7 @@ func (b *bench) fill(ctx context.Context, cfg devcluster.Config) error {
 func (b *bench) run(ctx context.Context) error {
 	b.session = load.NewSession(b.info, b.info.Registrars[0], b.info.Nodes[0].EPP)
 	defer b.session.Close()
-	if err := errors.Join(load.AwaitQuiet(ctx, b.c), b.session.Connect(ctx)); err != nil {
+	if err := errors.Join(awaitQuiet(ctx, b.c), b.session.Connect(ctx)); err != nil {
 		return err
 	}
 	rest := func(ctx context.Context) error { load.Pause(ctx, b.window); return nil }
@@ -186,4 +190,40 @@ func (b *bench) createDuring(ctx context.Context, work func(context.Context) err
 		creates = append(creates, time.Since(began))
 	}
 	return creates, <-done
+}
+
+// awaitQuiet waits until the cluster has published all names and the memory of its first node has
+// stopped growing. After a start, a node fills its key filter and adds up the ledger, and that work
+// must not count towards the next measurement.
+func awaitQuiet(ctx context.Context, c *devcluster.Cluster) error {
+	node, err := c.Node("")
+	if err != nil {
+		return err
+	}
+	const quietGrowthKB = 1 << 10
+	for last, lastKB := uint64(0), int64(0); ; {
+		out, err := c.Run(ctx, "zone", "status", "--json", "--dev", c.Dir())
+		if err != nil {
+			return err
+		}
+		var zones []struct {
+			Publications uint64 `json:"publications"`
+		}
+		if err := json.Unmarshal([]byte(out), &zones); err != nil {
+			return fmt.Errorf("read the status of the zones: %w", err)
+		}
+		now := uint64(0)
+		for _, z := range zones {
+			now += z.Publications
+		}
+		nowKB, err := load.MemoryKB(node.PID)
+		if err != nil || (now == last && nowKB-lastKB < quietGrowthKB) {
+			return err
+		}
+		last = now
+		lastKB = nowKB
+		if err := pause.For(ctx, quietTime); err != nil {
+			return err
+		}
+	}
 }

@@ -24,17 +24,16 @@ const (
 
 // maker makes commands in an order in which they can be applied.
 type maker struct {
-	random                      *rand.Rand
-	tld                         *registry.TLD
-	registrar                   registry.RegistrarID
-	hosts, contacts             int
-	signedPercent               int
-	domainsPerContact, maxYears int
-	batch                       []*fsmpb.Command
+	random          *rand.Rand
+	tld             *registry.TLD
+	registrar       registry.RegistrarID
+	hosts, contacts int
+	signedPercent   int
+	batch           []*fsmpb.Command
 }
 
 func newMaker(seed uint64, tld *registry.TLD, registrar registry.RegistrarID) *maker {
-	return &maker{random: rand.New(rand.NewPCG(seed, seed)), tld: tld, registrar: registrar, signedPercent: signedPercent, domainsPerContact: domainsPerContact, maxYears: maxYears}
+	return &maker{random: rand.New(rand.NewPCG(seed, seed)), tld: tld, registrar: registrar, signedPercent: signedPercent}
 }
 
 // run sends the commands in batches until there are as many domains or ctx is done.
@@ -44,7 +43,7 @@ func (m *maker) run(ctx context.Context, domains int, to chan<- []*fsmpb.Command
 			m.add(m.host(m.hosts))
 			m.hosts++
 		}
-		for m.contacts*m.domainsPerContact <= i {
+		for m.contacts*domainsPerContact <= i {
 			m.add(m.contact(m.contacts))
 			m.contacts++
 		}
@@ -68,11 +67,7 @@ func (m *maker) add(c *fsmpb.Command) {
 
 func hostName(i int) string { return fmt.Sprintf("ns%d.bulk-hosting.test", i) }
 
-// ContactID returns the id of contact i.
-func ContactID(i int) string { return fmt.Sprintf("BULK-%07d", i) }
-
-// MailAddress returns that of contact i.
-func MailAddress(i int) string { return fmt.Sprintf("holder-%d@bulk-holdings.test", i) }
+func contactID(i int) string { return fmt.Sprintf("BULK-%07d", i) }
 
 func (m *maker) host(i int) *fsmpb.Command {
 	return &fsmpb.Command{Body: &fsmpb.Command_HostCreate{HostCreate: &fsmpb.HostCreate{Name: hostName(i), Roid: m.roid("H", i)}}}
@@ -80,19 +75,19 @@ func (m *maker) host(i int) *fsmpb.Command {
 
 func (m *maker) contact(i int) *fsmpb.Command {
 	return &fsmpb.Command{Body: &fsmpb.Command_ContactCreate{ContactCreate: &fsmpb.ContactCreate{
-		Id: ContactID(i), Roid: m.roid("C", i),
+		Id: contactID(i), Roid: m.roid("C", i),
 		Postal: []*fsmpb.PostalInfo{{
 			Type: "int", Name: fmt.Sprintf("Holder Number %d", i), Organization: "Bulk Holdings Limited",
 			Street: []string{fmt.Sprintf("%d Long Street", m.random.IntN(1000))}, City: "Springfield",
 			PostalCode: fmt.Sprintf("%05d", m.random.IntN(100000)), CountryCode: "DE",
 		}},
-		Voice: &fsmpb.Phone{Number: "+49.305550100"}, Email: MailAddress(i),
+		Voice: &fsmpb.Phone{Number: "+49.305550100"}, Email: fmt.Sprintf("holder-%d@bulk-holdings.test", i),
 		AuthInfo: m.authInfo(),
 	}}}
 }
 
 func (m *maker) domain(i int) *fsmpb.Command {
-	holder := ContactID(i / m.domainsPerContact)
+	holder := contactID(i / domainsPerContact)
 	c := &fsmpb.DomainCreate{
 		Name: Name(i) + "." + string(m.tld.Name), Roid: m.roid("D", i), PeriodYears: m.years(),
 		Registrant: holder, AuthInfo: m.authInfo(),
@@ -111,7 +106,7 @@ func (m *maker) domain(i int) *fsmpb.Command {
 
 func (m *maker) years() uint32 {
 	p := &m.tld.Policy
-	return max(p.MinPeriodYears, min(uint32(1+m.random.IntN(m.maxYears)), p.MaxPeriodYears))
+	return max(p.MinPeriodYears, min(uint32(1+m.random.IntN(maxYears)), p.MaxPeriodYears))
 }
 
 // nameServers chooses two that follow one another, as hosting companies have them.

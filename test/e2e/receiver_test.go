@@ -1,4 +1,4 @@
-package load
+package e2e
 
 import (
 	"context"
@@ -18,14 +18,15 @@ import (
 
 	"cadastre/internal/devcluster"
 	"cadastre/query/events"
+	"cadastre/test/bench/load"
 )
 
-// Hanging is the name of the webhook whose requests a Receiver never answers.
-const Hanging = "hanging"
+// hangingWebhook is the name of the webhook whose requests a webhookReceiver never answers.
+const hangingWebhook = "hanging"
 
-// Receiver takes the webhooks of a dev cluster on loopback, and verifies each request with the library
+// webhookReceiver takes the webhooks of a dev cluster on loopback, and verifies each request with the library
 // of the Standard Webhooks specification.
-type Receiver struct {
+type webhookReceiver struct {
 	cluster *devcluster.Cluster
 	server  *httptest.Server
 
@@ -35,9 +36,9 @@ type Receiver struct {
 	fault     error
 }
 
-// NewReceiver starts a receiver, and restarts the nodes with settings that let them reach it.
-func NewReceiver(ctx context.Context, c *devcluster.Cluster, info *devcluster.Info) (*Receiver, error) {
-	r := &Receiver{cluster: c, verifiers: map[string]*standardwebhooks.Webhook{}, ids: map[string][]string{}}
+// startReceiver starts a receiver, and restarts the nodes with settings that let them reach it.
+func startReceiver(ctx context.Context, c *devcluster.Cluster, info *devcluster.Info) (*webhookReceiver, error) {
+	r := &webhookReceiver{cluster: c, verifiers: map[string]*standardwebhooks.Webhook{}, ids: map[string][]string{}}
 	r.server = httptest.NewUnstartedServer(http.HandlerFunc(r.receive))
 	r.server.Config.ErrorLog = log.New(io.Discard, "", 0) // killed nodes break off handshakes
 	r.server.StartTLS()
@@ -49,7 +50,7 @@ func NewReceiver(ctx context.Context, c *devcluster.Cluster, info *devcluster.In
 		}
 	}
 	if err == nil {
-		_, err = Leader(ctx, c)
+		_, err = load.Leader(ctx, c)
 	}
 	if err != nil {
 		r.Close()
@@ -67,13 +68,13 @@ func reconfigure(ctx context.Context, c *devcluster.Cluster, node devcluster.Nod
 }
 
 // Close stops the receiver.
-func (r *Receiver) Close() {
+func (r *webhookReceiver) Close() {
 	r.server.CloseClientConnections()
 	r.server.Close()
 }
 
 // Add creates a webhook of the staff whose URL points to the receiver.
-func (r *Receiver) Add(ctx context.Context, name string, flags ...string) error {
+func (r *webhookReceiver) Add(ctx context.Context, name string, flags ...string) error {
 	out, err := r.cluster.Run(ctx, append([]string{"webhook", "add", name, "--url", r.server.URL + "/" + name, "--json", "--dev", r.cluster.Dir()}, flags...)...)
 	if err != nil {
 		return err
@@ -88,10 +89,10 @@ func (r *Receiver) Add(ctx context.Context, name string, flags ...string) error 
 	return err
 }
 
-func (r *Receiver) receive(_ http.ResponseWriter, request *http.Request) {
+func (r *webhookReceiver) receive(_ http.ResponseWriter, request *http.Request) {
 	name := request.URL.Path[1:]
 	body, err := io.ReadAll(request.Body)
-	if err != nil || name == Hanging {
+	if err != nil || name == hangingWebhook {
 		<-request.Context().Done()
 		panic(http.ErrAbortHandler) // a return would answer 200, which a client that is closing can still read
 	}
@@ -111,7 +112,7 @@ func (r *Receiver) receive(_ http.ResponseWriter, request *http.Request) {
 
 // Received returns the ids of all events that a webhook has got, repeats included, and an error if any
 // request could not be verified.
-func (r *Receiver) Received(name string) ([]string, error) {
+func (r *webhookReceiver) Received(name string) ([]string, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.ids[name][:len(r.ids[name]):len(r.ids[name])], r.fault

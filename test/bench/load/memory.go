@@ -3,60 +3,15 @@ package load
 import (
 	"bufio"
 	"bytes"
-	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"strconv"
 	"time"
-
-	"cadastre/internal/devcluster"
-	"cadastre/internal/pause"
 )
 
-const (
-	// memoryInterval is the interval between two samples of the node's memory.
-	memoryInterval = 20 * time.Millisecond
-	// quietTime is for how long no name must have been published before anything is measured.
-	quietTime = 5 * time.Second
-)
-
-// AwaitQuiet waits until the cluster has published all names and the memory of its first node has
-// stopped growing. After a start, a node fills its key filter and adds up the ledger, and that work
-// must not count towards the next measurement.
-func AwaitQuiet(ctx context.Context, c *devcluster.Cluster) error {
-	node, err := c.Node("")
-	if err != nil {
-		return err
-	}
-	const quietGrowthKB = 1 << 10
-	for last, lastKB := uint64(0), int64(0); ; {
-		out, err := c.Run(ctx, "zone", "status", "--json", "--dev", c.Dir())
-		if err != nil {
-			return err
-		}
-		var zones []struct {
-			Publications uint64 `json:"publications"`
-		}
-		if err := json.Unmarshal([]byte(out), &zones); err != nil {
-			return fmt.Errorf("read the status of the zones: %w", err)
-		}
-		now := uint64(0)
-		for _, z := range zones {
-			now += z.Publications
-		}
-		nowKB, err := MemoryKB(node.PID)
-		if err != nil || (now == last && nowKB-lastKB < quietGrowthKB) {
-			return err
-		}
-		last = now
-		lastKB = nowKB
-		if err := pause.For(ctx, quietTime); err != nil {
-			return err
-		}
-	}
-}
+// memoryInterval is the interval between two samples of the node's memory.
+const memoryInterval = 20 * time.Millisecond
 
 // WatchMemory runs work, and returns the resident memory of a process before the work and its
 // highest value during the work.
