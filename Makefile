@@ -90,8 +90,8 @@ generate: generators ## Make the protobuf code anew (Debian: protobuf-compiler).
 	$(call generate-into,.)
 
 .PHONY: reference
-reference: ## Write the generated pages of docs/reference anew.
-	$(GO) test ./node ./registry/policy/document ./test/reference ./cmd/cadastre/rootcmd -run 'Reference$$' -count 1 -rewrite
+reference: ## Write the generated pages of docs/reference and the rules for Prometheus anew.
+	$(GO) test ./node ./cluster/health ./registry/policy/document ./test/reference ./cmd/cadastre/rootcmd -run 'Reference$$' -count 1 -rewrite
 
 .PHONY: console-files
 console-files: ## Copy the console's fonts and axe-core anew (needs npm), and check their sums.

@@ -1,7 +1,6 @@
 package health
 
 import (
-	"fmt"
 	"os"
 	"regexp"
 	"slices"
@@ -14,35 +13,18 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-// alert is a rule of the file that Prometheus loads.
-type alert struct {
-	expr, severity string
-	hold           time.Duration
-}
-
-func readAlerts(t *testing.T) map[string]alert {
+// readSeverities returns the severity of each alert of the file that Prometheus loads.
+func readSeverities(t *testing.T) map[string]string {
 	t.Helper()
-	text, err := os.ReadFile("../../deploy/prometheus/cadastre.rules.yml")
+	text, err := os.ReadFile(rulesFile)
 	if err != nil {
 		t.Fatal(err)
 	}
-	alerts := map[string]alert{}
-	for _, rule := range strings.Split(string(text), "- alert: ")[1:] {
-		field := func(pattern string) string {
-			return append(regexp.MustCompile(pattern).FindStringSubmatch(rule), "", "")[1]
-		}
-		alerts[field(`^(\w+)`)] = alert{expr: field(`expr: (.*)`), severity: field(`severity: (\w+)`), hold: promDuration(field(`\n +for: (\w+)`))}
+	severities := map[string]string{}
+	for _, match := range regexp.MustCompile(`(?s)- alert: (\w+).*?severity: (\w+)`).FindAllStringSubmatch(string(text), -1) {
+		severities[match[1]] = match[2]
 	}
-	return alerts
-}
-
-func promDuration(text string) time.Duration {
-	var (
-		count time.Duration
-		unit  string
-	)
-	_, _ = fmt.Sscanf(text, "%d%s", &count, &unit) // none is 0
-	return count * map[string]time.Duration{"s": time.Second, "m": time.Minute, "h": time.Hour, "d": day}[unit]
+	return severities
 }
 
 func testNow() time.Time { return time.Date(2030, 3, 5, 12, 0, 0, 0, time.UTC) }
@@ -150,55 +132,31 @@ func TestEveryAlertHasAFinding(t *testing.T) {
 	if found := wellReading().Findings(testNow()); len(found) > 0 {
 		t.Fatalf("a well cluster has findings: %+v", found)
 	}
-	alerts, known := readAlerts(t), troubles()
+	severities, known := readSeverities(t), troubles()
 	for _, row := range metricRules {
 		rule := &row
 		known[rule.alert] = func(_ *Reading, m *clusterpb.Member) { m.Health.Findings = provoke(rule) }
-		compareRule(t, rule, alerts[rule.alert])
 	}
 	for name, cause := range known {
 		r := wellReading()
 		cause(r, r.Members.GetMembers()[1])
 		found := r.Findings(testNow())
 		at := slices.IndexFunc(found, func(f Finding) bool { return f.Alert == name })
-		switch a, exists := alerts[name]; {
+		switch severity, exists := severities[name]; {
 		case !exists:
 			t.Errorf("deploy/prometheus/cadastre.rules.yml has no alert %s", name)
 		case at < 0:
 			t.Errorf("%s has no finding among %+v", name, found)
-		case urgencyRank(found[at].Urgency) > slices.Index([]string{"critical", "warning", "info"}, a.severity):
-			t.Errorf("%s is %s, but its finding is only %s", name, a.severity, found[at].Severity())
+		case urgencyRank(found[at].Urgency) > slices.Index([]string{"critical", "warning", "info"}, severity):
+			t.Errorf("%s is %s, but its finding is only %s", name, severity, found[at].Severity())
 		case strings.Contains(found[at].About+found[at].Text+found[at].Command, "{"):
 			t.Errorf("%s names a label that is not in by: %+v", name, found[at])
 		}
 	}
-	for name := range alerts {
+	for name := range severities {
 		if known[name] == nil {
 			t.Errorf("%s has no finding: add a row to metricRules, or a finding and a line in troubles", name)
 		}
-	}
-}
-
-// compareRule checks that a row of metricRules says what its alert says.
-func compareRule(t *testing.T, r *metricRule, a alert) {
-	t.Helper()
-	parts := []string{map[measure]string{increase: "increase(", perSecond: "rate(", changes: "changes(", p99: "histogram_quantile(0.99", age: "time() -", registryAge: "time() -"}[r.measure]}
-	for _, series := range r.series {
-		parts = append(parts, strings.TrimPrefix(series, "-"))
-	}
-	for _, part := range parts {
-		if !strings.Contains(a.expr, part) {
-			t.Errorf("%s: %q is not in %q", r.alert, part, a.expr)
-		}
-	}
-	if condition := fmt.Sprintf(" %s %v ", r.op, r.limit); !strings.Contains(a.expr+" ", condition) {
-		t.Errorf("%s: %q is not in %q", r.alert, condition, a.expr)
-	}
-	if window := append(regexp.MustCompile(`\[(\w+)\]`).FindStringSubmatch(a.expr), "", "")[1]; r.window != 0 && r.window != promDuration(window) {
-		t.Errorf("%s: the window is %s, that of the alert %s", r.alert, r.window, window)
-	}
-	if r.hold < a.hold || r.hold > max(a.hold, time.Minute) {
-		t.Errorf("%s: it must hold for %s, the alert for %s", r.alert, r.hold, a.hold)
 	}
 }
 
