@@ -7,7 +7,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/cloudflare/circl/sign/ed448"
+	"github.com/cloudflare/circl/sign/ed448" //nolint:staticcheck // deprecated for new systems, but registered domains are signed with it
 	"github.com/miekg/dns"
 )
 
