@@ -40,9 +40,9 @@ func (tx *ReadTx) EachContactUser(id registry.ContactID, after string, fn func(r
 // contact.
 func (tx *Tx) PutContact(old, c *registry.Contact) {
 	row := writeRow(c, contactFields)
-	k := tableContact.key().tail(c.ID.Key())
-	tx.set(k, row)
-	tx.contactWrites.versions = append(tx.contactWrites.versions, storedRow{key: k, value: row})
+	id := c.ID.Key()
+	tx.set(tableContact.key().tail(id), row)
+	tx.contactWrites.changed = append(tx.contactWrites.changed, id)
 	if old == nil {
 		tx.noteName(registry.KindContact, c.ID.Key(), c.ROID)
 	}

@@ -3,6 +3,7 @@ package store
 import (
 	"bytes"
 	"slices"
+	"strings"
 	"sync"
 
 	"cadastre/registry"
@@ -13,8 +14,9 @@ import (
 // had. Summaries only tell which contacts need not be read. They have the texts of later states too,
 // and the rows of a view decide what it finds.
 //
-// The first search fills them (contact_summaries_fill.go), and from then on each commit adds its
-// versions. An erasure empties a summary at once, and the next search reads what is left.
+// The first search fills them (contact_summaries_fill.go). From then on a commit marks the ids that
+// it changes as stale, and the next search reads them. So a commit runs no code of a search. An
+// erasure also empties the summary at once.
 
 const (
 	// summariesPerPage bounds the summaries that an insertion moves, and that a commit waits for
@@ -25,6 +27,11 @@ const (
 	maxSummaryBytes = 4 << 10
 	// summaryOverheadBytes is what a summary takes beside its text, with its share of unused room.
 	summaryOverheadBytes = 64
+	// stalePerPage bounds the stale ids for each page of summaries. Beyond it, one pass over all
+	// contacts is about as fast as reading those singly, so the summaries are dropped.
+	stalePerPage = summariesPerPage / 8
+	// minStaleBound is that bound while there are few pages. So many are read in a tenth of a second.
+	minStaleBound = 2000
 )
 
 // ContactSummary has the texts of a contact in the form in which a search compares them. The store
@@ -35,7 +42,7 @@ type ContactSummary struct{ Names, Places, Numbers []byte }
 type ContactSieve struct {
 	// Sponsor is "" for the contacts of all registrars.
 	Sponsor registry.RegistrarID
-	// Summarize must be the same rule in all searches: the store keeps the first, and calls it for one
+	// Summarize must be the same rule in all searches, because they share its results. It gets one
 	// version at a time. Its result needs to be valid only until its next call.
 	Summarize func(*ContactTexts) ContactSummary
 	// MayFit must be true if the search finds any of the versions in the summary.
@@ -70,55 +77,63 @@ type contactSummaries struct {
 	maxBytes int64
 	long     *longViews
 	// filling is held while summaries are read from the database.
-	filling  sync.Mutex
-	isFilled bool
+	filling sync.Mutex
 
 	// mu guards all that follows. A commit that changes contacts holds it.
 	mu sync.Mutex
-	// summarize is nil until the first search, and again after giveUp. Searches then read the rows.
-	summarize func(*ContactTexts) ContactSummary
-	isGivenUp bool
+	// Searches read the rows unless isFilled is set. After giveUp it is never set again.
+	isFilled, isGivenUp bool
+	// filledAt is the last entry that the summaries have.
+	filledAt uint64
 	// pages has the summaries by id. No page is empty.
 	pages [][]summary
 	bytes int64
-	// erased has the ids that have lost texts since the last filling began.
-	erased map[string]bool
-	// texts and joined are buffers.
-	texts  ContactTexts
-	joined []byte
+	// stale has the ids that were written since the last filling began. It is nil while no summaries
+	// are kept.
+	stale map[string]staleness
 }
 
-// contactWrites are the versions of contacts that a transaction has added, and the ids of those that
-// it has rewritten.
-type contactWrites struct {
-	versions []storedRow
-	erased   []string
-}
+// staleness says what a summary lacks.
+type staleness uint8
 
-// commit runs the commit of a transaction, and brings the summaries up to date with it.
-func (c *contactSummaries) commit(tx *Tx, commit func() error) error {
-	writes := &tx.contactWrites
-	if len(writes.versions)+len(writes.erased) == 0 {
+const (
+	lacksLaterVersions staleness = iota + 1
+	lacksAllVersions             // it was emptied by an erasure
+)
+
+// contactWrites are the ids of the contacts that a transaction has changed, and of those whose
+// versions it has rewritten. The command that did so may have been refused.
+type contactWrites struct{ changed, erased []string }
+
+// commit runs the commit of a transaction, and marks the contacts that it has written.
+func (c *contactSummaries) commit(writes *contactWrites, commit func() error) error {
+	if len(writes.changed)+len(writes.erased) == 0 {
 		return commit()
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, v := range writes.versions {
-		if _, isKept := tx.cache.pending[string(v.key)]; isKept && c.summarize != nil { // its command may have been refused
-			c.texts.read(v.value)
-			c.add(v.key[1:], &c.texts)
-		}
+	for _, id := range writes.changed {
+		c.markStale(id, lacksLaterVersions)
 	}
 	for _, id := range writes.erased {
-		if c.summarize != nil {
-			s := c.summaryOf([]byte(id))
-			c.replace(s, emptySummary(s.id()))
-			s.isEmptied = true
-			c.erased[id] = true
-		}
+		c.markStale(id, lacksAllVersions)
 	}
-	c.texts = ContactTexts{}
 	return commit()
+}
+
+func (c *contactSummaries) markStale(id string, lack staleness) {
+	if c.stale == nil {
+		return
+	}
+	c.stale[strings.Clone(id)] = max(c.stale[id], lack) // the id may be a part of the whole row
+	if lack == lacksAllVersions {
+		s := c.summaryOf([]byte(id))
+		c.replace(s, emptySummary(s.id()))
+		s.isEmptied = true
+	}
+	if len(c.stale) > max(minStaleBound, stalePerPage*len(c.pages)) {
+		c.drop()
+	}
 }
 
 // place returns where the summary of an id is or belongs.
@@ -160,27 +175,26 @@ func (c *contactSummaries) replace(s *summary, next summary) {
 	*s = next
 }
 
-// add adds what is new in the texts of one version to the summary of its id.
-func (c *contactSummaries) add(id []byte, texts *ContactTexts) {
+// add adds what is new in one version to the summary of its id.
+func (c *contactSummaries) add(id []byte, more ContactSummary, sponsor []byte) {
 	s := c.summaryOf(id)
 	if s.isTooLong {
 		return
 	}
 	have, sponsors := s.parts()
-	more := c.summarize(texts)
 	next := summary{ends: s.ends, isEmptied: s.isEmptied}
-	c.joined = append(c.joined[:0], id...)
+	joined := append(make([]byte, 0, maxSummaryBytes), id...)
 	for i, part := range [...][2][]byte{{have.Names, more.Names}, {have.Places, more.Places}, {have.Numbers, more.Numbers}} {
-		c.joined = appendUnion(c.joined, part[0], part[1])
-		next.ends[i+1] = uint16(len(c.joined))
+		joined = appendUnion(joined, part[0], part[1])
+		next.ends[i+1] = uint16(len(joined))
 	}
-	c.joined = appendUnion(c.joined, sponsors, texts.sponsor)
+	joined = appendUnion(joined, sponsors, sponsor)
 	switch {
-	case len(c.joined) > maxSummaryBytes:
+	case len(joined) > maxSummaryBytes:
 		c.replace(s, emptySummary(id))
 		s.isTooLong = true
-	case len(c.joined) > len(s.text):
-		next.text = bytes.Clone(c.joined)
+	case len(joined) > len(s.text):
+		next.text = bytes.Clone(joined)
 		c.replace(s, next)
 	}
 	if c.bytes > c.maxBytes {
@@ -188,9 +202,17 @@ func (c *contactSummaries) add(id []byte, texts *ContactTexts) {
 	}
 }
 
+// drop forgets the summaries, so that the next search reads all contacts like the first.
+func (c *contactSummaries) drop() {
+	c.isFilled = false
+	c.pages = nil
+	c.bytes = 0
+	c.stale = nil
+}
+
 // giveUp drops the summaries for as long as the database is open.
 func (c *contactSummaries) giveUp() {
-	c.summarize, c.pages, c.erased = nil, nil, nil
+	c.drop()
 	c.isGivenUp = true
 }
 
@@ -236,8 +258,8 @@ func (tx *ReadTx) eachCandidate(sieve *ContactSieve, from string, fn func(id str
 func (c *contactSummaries) sift(sieve *ContactSieve, from string) (ids []string, next string, isKept bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.pages) == 0 {
-		return nil, "", !c.isGivenUp
+	if !c.isFilled || len(c.pages) == 0 {
+		return nil, "", c.isFilled
 	}
 	page, at, _ := c.place([]byte(from))
 	pack(c.pages[page])

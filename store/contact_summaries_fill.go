@@ -7,75 +7,93 @@ import (
 	"cadastre/registry"
 )
 
-// maxReadSingly is the most erased contacts whose histories are read one by one. Beyond it, one pass
-// over all contacts is likely to be faster.
-const maxReadSingly = 2000
-
-// fill reads the summaries that are missing: all at the first call, and later those that erasures
-// have emptied. It reads the latest state, because commits add only what comes after that.
+// fill reads what the summaries lack: all contacts at the first call, and later the stale ones. It
+// reads the latest state, because commits mark only what comes after that.
 func (c *contactSummaries) fill(summarize func(*ContactTexts) ContactSummary) {
 	c.filling.Lock()
 	defer c.filling.Unlock()
-	latest, erased := c.beginFilling(summarize)
+	f := &summaryFiller{summaries: c, summarize: summarize}
+	latest := f.begin()
 	if latest == nil {
 		return
 	}
 	defer func() { _ = latest.Close() }() // only releases memory
-	defer c.long.add(func() {             // the database is about to be closed or replaced
+	defer f.end()
+	defer c.long.add(func() { // the database is about to be closed or replaced
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.giveUp()
 	})()
-	f := &summaryFiller{summaries: c, tx: newReadTx(latest)}
-	if c.isFilled && len(erased) <= maxReadSingly {
-		for id := range erased {
-			f.addHistoryOf(id)
-		}
-	} else {
+	f.tx = newReadTx(latest)
+	f.applied, _ = f.tx.Applied()
+	if f.stale == nil {
 		f.addAll()
+	} else {
+		f.tx.InOrder(f.addStale)
 	}
-	c.isFilled = true
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for id := range erased {
-		if page, at, found := c.place([]byte(id)); found && !c.erased[id] {
-			c.pages[page][at].isEmptied = false
-		}
-	}
-}
-
-// beginFilling returns the state to read, or nil if there is nothing to do.
-func (c *contactSummaries) beginFilling(summarize func(*ContactTexts) ContactSummary) (latest source, erased map[string]bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.isGivenUp || (c.isFilled && len(c.erased) == 0) {
-		return nil, nil
-	}
-	if c.summarize == nil {
-		c.summarize = summarize
-	}
-	erased, c.erased = c.erased, map[string]bool{}
-	return pebbleDB(c.db).NewSnapshot(), erased
+	f.hasReturned = true
 }
 
 // summaryFiller adds the versions of one state to the summaries.
 type summaryFiller struct {
 	summaries *contactSummaries
+	summarize func(*ContactTexts) ContactSummary
 	tx        *ReadTx
-	texts     ContactTexts
-	// isStopped is set once the summaries are given up.
-	isStopped bool
+	applied   uint64
+	// stale has the ids to read, or is nil for all. later is the place of the first version that the
+	// summaries may lack.
+	stale map[string]staleness
+	later registry.LogPlace
+	texts ContactTexts
+	// isStopped is set once the summaries are dropped. hasReturned stays false after a panic.
+	isStopped, hasReturned bool
+}
+
+// begin takes over the stale ids. It returns the state to read, or nil if there is nothing to do.
+func (f *summaryFiller) begin() source {
+	c := f.summaries
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.isGivenUp || (c.isFilled && len(c.stale) == 0) {
+		return nil
+	}
+	f.stale = c.stale
+	f.later = registry.LogPlace{Index: c.filledAt + 1}
+	c.stale = map[string]staleness{}
+	return pebbleDB(c.db).NewSnapshot()
+}
+
+// end lets searches use what was read. After a panic the summaries are given up, since each later
+// filling would meet the same contact.
+func (f *summaryFiller) end() {
+	c := f.summaries
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !f.hasReturned {
+		c.giveUp()
+	}
+	c.isFilled = c.stale != nil
+	c.filledAt = f.applied
+	for id, lack := range f.stale {
+		if lack != lacksAllVersions || c.stale[id] == lacksAllVersions {
+			continue
+		}
+		if page, at, found := c.place([]byte(id)); found {
+			c.pages[page][at].isEmptied = false
+		}
+	}
 }
 
 // add adds the present texts, unless the contact has been erased since the state was taken.
 func (f *summaryFiller) add(id []byte) {
+	more := f.summarize(&f.texts) // outside the lock, for which commits wait
 	c := f.summaries
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.isGivenUp && !c.erased[string(id)] {
-		c.add(id, &f.texts)
+	if c.stale != nil && c.stale[string(id)] != lacksAllVersions {
+		c.add(id, more, f.texts.sponsor)
 	}
-	f.isStopped = c.isGivenUp
+	f.isStopped = c.stale == nil
 }
 
 // addEarlier adds a version from the history, where the marks of erasures are not searched.
@@ -90,13 +108,27 @@ func IsMarkOfErasure(text []byte) bool {
 	return string(text) == registry.ErasedText || string(text) == registry.ErasedEmail
 }
 
-func (f *summaryFiller) addHistoryOf(id string) {
-	if row, found := f.tx.get(tableContact.key().tail(id)); found {
+func (f *summaryFiller) addStale(tx *ReadTx) {
+	for _, id := range slices.Sorted(maps.Keys(f.stale)) {
+		switch {
+		case f.isStopped:
+			return
+		case f.stale[id] == lacksAllVersions:
+			f.addHistoryOf(tx, id, registry.LogPlace{})
+		default:
+			f.addHistoryOf(tx, id, f.later)
+		}
+	}
+}
+
+// addHistoryOf adds the row of an id, and its versions from a place in the log on.
+func (f *summaryFiller) addHistoryOf(tx *ReadTx, id string, from registry.LogPlace) {
+	if row, found := tx.get(tableContact.key().tail(id)); found {
 		f.texts.read(row)
 		f.add([]byte(id))
 	}
-	for _, roid := range f.tx.ROIDsOf(registry.KindContact, id) {
-		f.tx.History(roid, func(v *Version) bool {
+	for _, roid := range tx.ROIDsOf(registry.KindContact, id) {
+		tx.HistoryFrom(roid, from, func(v *Version) bool {
 			if !v.Deleted {
 				f.addEarlier(registry.ContactID(id), v.row)
 			}

@@ -338,7 +338,9 @@ func (s *Store) Update(fn func(tx *Tx) error) error {
 	batch := pebbleDB(s.db).NewBatch()
 	defer func() { _ = batch.Close() }() // the batch is committed or abandoned by now
 	writeRows(tx, batch)
-	commit := func() error { return s.summaries.commit(tx, func() error { return batch.Commit(pebble.NoSync) }) }
+	commit := func() error {
+		return s.summaries.commit(&tx.contactWrites, func() error { return batch.Commit(pebble.NoSync) })
+	}
 	changes := func(t table) bool { return len(tx.cache.byTable[t]) > 0 }
 	_, setsClock := tx.cache.pending[clockKey]
 	_, setsLevel := tx.cache.pending[levelKey]
