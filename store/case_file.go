@@ -184,6 +184,9 @@ func decodeCase(id string, value []byte) *CaseFile {
 	return c
 }
 
+// This number is also read without caseFields.
+const fieldCaseClosedAt = 7
+
 func caseFields(f *fields, c *CaseFile) {
 	text(f, 1, &c.Type)
 	f.flag(2, &c.IsSecret)
@@ -191,7 +194,7 @@ func caseFields(f *fields, c *CaseFile) {
 	text(f, 4, &c.OpenedBy)
 	f.time(5, &c.OpenedAt)
 	f.time(6, &c.ReviewAt)
-	f.time(7, &c.ClosedAt)
+	f.time(fieldCaseClosedAt, &c.ClosedAt)
 	f.flag(8, &c.Locks)
 	f.flag(9, &c.Holds)
 	optional(f, 10, &c.Redirect, redirectFields)

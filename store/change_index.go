@@ -33,9 +33,6 @@ const (
 	unknownTraits = 0
 )
 
-// The fields of objects that a change's traits are read from.
-const fieldSponsor, fieldDomainPhase, fieldDomainTransfer, fieldContactTransfer = 2, 19, 21, 18
-
 // ChangeTraits are what many changes have in common.
 type ChangeTraits struct {
 	verb, actor, person, node string

@@ -89,21 +89,36 @@ func contactOrgKeys(c *registry.Contact) []key {
 	return orgUseKeys(c.Orgs, registry.KindContact, c.ID.Key())
 }
 
+// These numbers are also read without contactFields.
+const (
+	fieldContactPostal          = 13
+	fieldContactVoice           = 14
+	fieldContactEmail           = 16
+	fieldContactTransfer        = 18
+	fieldContactAdditionalEmail = 30
+	fieldContactIdentity        = 561
+	fieldContactCheck           = 650
+
+	// These are within an additional address and an identity.
+	fieldAdditionalEmailAddress = 1
+	fieldIdentityNumber         = 3
+)
+
 func contactFields(f *fields, c *registry.Contact) {
 	objectFields(f, &c.Provenance, &c.Statuses)
 	authInfo(f, &c.AuthInfo)
-	text(f, 12, &c.ID)
-	messages(f, 13, &c.Postal, postalFields)
-	phone(f, 14, &c.Voice)
+	text(f, fieldObjectName, &c.ID)
+	messages(f, fieldContactPostal, &c.Postal, postalFields)
+	phone(f, fieldContactVoice, &c.Voice)
 	phone(f, 15, &c.Fax)
-	text(f, 16, &c.Email)
+	text(f, fieldContactEmail, &c.Email)
 	optional(f, 17, &c.Disclose, func(f *fields, d *registry.Disclose) {
 		f.flag(1, &d.Flag)
 		texts(f, 2, &d.Fields)
 	})
 	optional(f, fieldContactTransfer, &c.Transfer, transferFields)
-	message(f, 30, &c.AdditionalEmail, c.AdditionalEmail.Address != "", func(f *fields, e *registry.AdditionalEmail) {
-		text(f, 1, &e.Address)
+	message(f, fieldContactAdditionalEmail, &c.AdditionalEmail, c.AdditionalEmail.Address != "", func(f *fields, e *registry.AdditionalEmail) {
+		text(f, fieldAdditionalEmailAddress, &e.Address)
 		f.flag(2, &e.Primary)
 	})
 	messages(f, 120, &c.Orgs, orgLinkFields)
@@ -112,30 +127,42 @@ func contactFields(f *fields, c *registry.Contact) {
 	messages(f, 1180, &c.AcceptedTerms, acceptedTermsFields)
 	f.time(122, &c.Verified.Until)
 	f.bytes(123, &c.Verified.EvidenceSHA256)
-	messages(f, 650, &c.Checks, contactCheckFields)
+	messages(f, fieldContactCheck, &c.Checks, contactCheckFields)
 	messages(f, 651, &c.WrongValues, wrongValueFields)
 	text(f, 560, &c.Kind)
-	message(f, 561, &c.Identity, !c.Identity.IsZero(), func(f *fields, n *registry.IdentityNumber) {
+	message(f, fieldContactIdentity, &c.Identity, !c.Identity.IsZero(), func(f *fields, n *registry.IdentityNumber) {
 		text(f, 1, &n.Type)
 		text(f, 2, &n.Country)
-		text(f, 3, &n.Number)
+		text(f, fieldIdentityNumber, &n.Number)
 	})
 }
 
+// These numbers are also read without postalFields.
+const (
+	fieldPostalName         = 2
+	fieldPostalOrganization = 3
+	fieldPostalStreet       = 4
+	fieldPostalCity         = 5
+	fieldPostalCode         = 7
+)
+
 func postalFields(f *fields, p *registry.PostalInfo) {
 	text(f, 1, &p.Type)
-	text(f, 2, &p.Name)
-	text(f, 3, &p.Organization)
-	texts(f, 4, &p.Street)
-	text(f, 5, &p.City)
+	text(f, fieldPostalName, &p.Name)
+	text(f, fieldPostalOrganization, &p.Organization)
+	texts(f, fieldPostalStreet, &p.Street)
+	text(f, fieldPostalCity, &p.City)
 	text(f, 6, &p.StateProvince)
-	text(f, 7, &p.PostalCode)
+	text(f, fieldPostalCode, &p.PostalCode)
 	text(f, 8, &p.CountryCode)
 }
 
+// This number is also read without phone.
+const fieldPhoneNumber = 1
+
 func phone(f *fields, num protowire.Number, p *registry.Phone) {
 	message(f, num, p, *p != registry.Phone{}, func(f *fields, p *registry.Phone) {
-		text(f, 1, &p.Number)
+		text(f, fieldPhoneNumber, &p.Number)
 		text(f, 2, &p.Extension)
 	})
 }

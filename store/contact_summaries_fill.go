@@ -194,16 +194,15 @@ func (f *summaryFiller) addLaterVersions() (changed map[uint64]map[registry.ROID
 
 // addVersion adds a stored version if it is a contact's. It decodes only three of versionFields.
 func (f *summaryFiller) addVersion(value []byte) (isContact bool) {
-	const kindField, keyField, rowField = 8, 9, 11
 	var id, row []byte
 	d := decoder{b: value}
 	for d.next() {
 		switch d.num {
-		case kindField:
+		case fieldVersionKind:
 			isContact = d.val == uint64(registry.KindContact)
-		case keyField:
+		case fieldVersionKey:
 			id = d.raw
-		case rowField:
+		case fieldVersionRow:
 			row = d.raw
 		}
 	}

@@ -116,21 +116,45 @@ func encodeDomain(d *registry.Domain) []byte {
 	return appendRow(make([]byte, 0, usualRowOctets), d, domainFields)
 }
 
+// These numbers are also read without domainFields.
+const (
+	fieldDomainTLD               = 13
+	fieldDomainExpiresAt         = 14
+	fieldDomainRegistrant        = 15
+	fieldDomainContact           = 16
+	fieldDomainNameServer        = 17
+	fieldDomainGrace             = 18
+	fieldDomainPhase             = 19
+	fieldDomainTransfer          = 21
+	fieldDomainHostAttribute     = 130
+	fieldDomainExpiryGraceEndsAt = 131
+	fieldDomainCaseStatus        = 140
+	fieldDomainRedirect          = 142
+	fieldDomainPausedAt          = 160
+	fieldDomainDeadline          = 650
+
+	// These are within a contact, a grace and a host attribute.
+	fieldDomainContactID   = 2
+	fieldGraceKind         = 1
+	fieldGraceEndsAt       = 2
+	fieldHostAttributeName = 1
+)
+
 func domainFields(f *fields, d *registry.Domain) {
 	objectFields(f, &d.Provenance, &d.Statuses)
 	authInfo(f, &d.AuthInfo)
-	text(f, 12, &d.Name)
-	text(f, 13, &d.TLD)
-	f.time(14, &d.ExpiresAt)
-	text(f, 15, &d.Registrant)
-	messages(f, 16, &d.Contacts, func(f *fields, c *registry.DomainContact) {
+	text(f, fieldObjectName, &d.Name)
+	text(f, fieldDomainTLD, &d.TLD)
+	f.time(fieldDomainExpiresAt, &d.ExpiresAt)
+	text(f, fieldDomainRegistrant, &d.Registrant)
+	messages(f, fieldDomainContact, &d.Contacts, func(f *fields, c *registry.DomainContact) {
 		text(f, 1, &c.Role)
-		text(f, 2, &c.ID)
+		text(f, fieldDomainContactID, &c.ID)
 	})
-	texts(f, 17, &d.NameServers)
-	messages(f, 18, &d.Graces, func(f *fields, g *registry.Grace) {
-		number(f, 1, &g.Kind)
-		f.time(2, &g.EndsAt)
+	texts(f, fieldDomainNameServer, &d.NameServers)
+	messages(f, fieldDomainGrace, &d.Graces, func(f *fields, g *registry.Grace) {
+		number(f, fieldGraceKind, &g.Kind)
+		f.time(fieldGraceEndsAt, &g.EndsAt)
 		number(f, 3, &g.ChargeRow)
 		f.time(210, &g.RevertsTo)
 		number(f, 1100, &g.DropFeeRow)
@@ -146,11 +170,11 @@ func domainFields(f *fields, d *registry.Domain) {
 	messages(f, 45, &d.TTLs, ttlFields)
 	text(f, 40, &d.PriceClass)
 	messages(f, 120, &d.Orgs, orgLinkFields)
-	messages(f, 130, &d.HostAttributes, func(f *fields, h *registry.HostAttribute) {
-		text(f, 1, &h.Name)
+	messages(f, fieldDomainHostAttribute, &d.HostAttributes, func(f *fields, h *registry.HostAttribute) {
+		text(f, fieldHostAttributeName, &h.Name)
 		f.addresses(2, &h.Addresses)
 	})
-	f.time(131, &d.ExpiryGraceEndsAt)
+	f.time(fieldDomainExpiryGraceEndsAt, &d.ExpiryGraceEndsAt)
 	f.flag(230, &d.ExpiryWaits)
 	f.time(231, &d.WeekGivenFor)
 	f.flag(1270, &d.EndedUngranted)
@@ -164,9 +188,9 @@ func domainFields(f *fields, d *registry.Domain) {
 		f.time(4, &n.AcceptedAt)
 	})
 	optional(f, 1070, &d.Trademark, trademarkProofFields)
-	texts(f, 140, &d.CaseStatuses)
+	texts(f, fieldDomainCaseStatus, &d.CaseStatuses)
 	texts(f, 141, &d.OwnUnderCase)
-	optional(f, 142, &d.Redirect, redirectFields)
+	optional(f, fieldDomainRedirect, &d.Redirect, redirectFields)
 	f.flag(143, &d.HasRegistryLock)
 	f.time(144, &d.UnlockedUntil)
 	optional(f, 146, &d.UnlockAsk, func(f *fields, a *registry.UnlockAsk) {
@@ -178,9 +202,9 @@ func domainFields(f *fields, d *registry.Domain) {
 	optional(f, 145, &d.Pending, pendingFields)
 	agreedPrices(f, 150, &d.Agreed)
 	agreedPrices(f, 151, &d.RestoreAgreed)
-	f.time(160, &d.PausedAt)
+	f.time(fieldDomainPausedAt, &d.PausedAt)
 	f.time(161, &d.PeriodsAsOf)
-	optional(f, 650, &d.Verification, verificationDeadlineFields)
+	optional(f, fieldDomainDeadline, &d.Verification, verificationDeadlineFields)
 	f.time(590, &d.AutomaticDSAt)
 	f.flag(591, &d.AutomationSuspended)
 	f.time(592, &d.CDSSignedAt)

@@ -133,6 +133,13 @@ func decodeVersion(value []byte) *Version {
 	return v
 }
 
+// These numbers are also read without versionFields.
+const (
+	fieldVersionKind = 8
+	fieldVersionKey  = 9
+	fieldVersionRow  = 11
+)
+
 // versionFields are those of a version and, apart from each other, of what versions have in common and of what is each one's own.
 func versionFields(f *fields, v *Version) {
 	text(f, 1, &v.Verb)
@@ -142,10 +149,10 @@ func versionFields(f *fields, v *Version) {
 	text(f, 5, &v.Reason)
 	f.time(6, &v.At)
 	number(f, 7, &v.Term)
-	number(f, 8, &v.Kind)
-	text(f, 9, &v.Key)
+	number(f, fieldVersionKind, &v.Kind)
+	text(f, fieldVersionKey, &v.Key)
 	f.flag(10, &v.Deleted)
-	f.bytes(11, &v.row)
+	f.bytes(fieldVersionRow, &v.row)
 	optional(f, 12, &v.Report, restoreReportFields)
 	number(f, 15, &v.VerbNumber) // 13 and 14 are those of packed versions
 	text(f, 16, &v.Approver)

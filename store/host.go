@@ -126,7 +126,7 @@ func hostOrgKeys(h *registry.Host) []key {
 
 func hostFields(f *fields, h *registry.Host) {
 	objectFields(f, &h.Provenance, &h.Statuses)
-	text(f, 12, &h.Name)
+	text(f, fieldObjectName, &h.Name)
 	f.addresses(13, &h.Addresses)
 	text(f, 14, &h.Superordinate)
 	messages(f, 20, &h.TTLs, ttlFields)

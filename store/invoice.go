@@ -267,6 +267,12 @@ func decodeInvoice(value []byte) *Invoice {
 	return readNew("invoice", value, invoiceFields)
 }
 
+// These numbers are also read without invoiceFields.
+const (
+	fieldInvoiceText   = 13
+	fieldInvoiceDirect = 1100
+)
+
 func invoiceFields(f *fields, i *Invoice) {
 	number(f, 1, &i.Sequence)
 	text(f, 2, &i.Number)
@@ -281,7 +287,7 @@ func invoiceFields(f *fields, i *Invoice) {
 	f.amount(10, &i.TaxAmount)
 	f.amount(11, &i.Due)
 	text(f, 12, &i.Corrects)
-	text(f, 13, &i.Text)
+	text(f, fieldInvoiceText, &i.Text)
 	f.flag(14, &i.IsRecovered)
 	number(f, 60, &i.Unit)
 	number(f, 15, &i.Index)
@@ -291,5 +297,5 @@ func invoiceFields(f *fields, i *Invoice) {
 	text(f, 53, &i.ExchangeRate)
 	f.flag(54, &i.HasCheckedRules)
 	f.flag(80, &i.HasSellerRules)
-	optional(f, 1100, &i.Direct, directSaleFields)
+	optional(f, fieldInvoiceDirect, &i.Direct, directSaleFields)
 }

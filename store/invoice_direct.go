@@ -32,11 +32,14 @@ type DirectSale struct {
 	HasFeesApart bool
 }
 
+// This number is also read without directSaleFields.
+const fieldDirectSaleCustomer = 4
+
 func directSaleFields(f *fields, s *DirectSale) {
 	text(f, 1, &s.Request)
 	messages(f, 2, &s.Items, paymentItemFields)
 	text(f, 3, &s.Contact)
-	text(f, 4, &s.Customer)
+	text(f, fieldDirectSaleCustomer, &s.Customer)
 	message(f, 5, &s.Buyer, true, partyFields)
 	f.time(6, &s.KeepUntil)
 	number(f, 1560, &s.AwaitedDigest)

@@ -120,7 +120,7 @@ func (v *Version) Org() *registry.Org { return decodeOrg(v.row) }
 
 func orgFields(f *fields, o *registry.Org) {
 	objectFields(f, &o.Provenance, &o.Statuses)
-	text(f, 12, &o.ID)
+	text(f, fieldObjectName, &o.ID)
 	messages(f, 13, &o.Roles, func(f *fields, role *registry.OrgRole) {
 		text(f, 1, &role.Type)
 		text(f, 2, &role.ID)

@@ -66,33 +66,32 @@ func (o *Outline) Head() *Head {
 }
 
 func (o *Outline) readHead() {
-	const sponsor, createdAt, updatedAt, transferredAt, status, code, name, tld, expiresAt = 2, 4, 6, 7, 10, 11, 12, 13, 14
 	o.head, o.hasHead = Head{}, true
 	o.statuses, o.afterName = o.statuses[:0], nil
 	h := &o.head
 	d := decoder{b: o.row}
 	for d.next() {
 		switch d.num {
-		case sponsor:
+		case fieldSponsor:
 			h.Sponsor = d.raw
-		case createdAt:
+		case fieldCreatedAt:
 			h.CreatedAt = d.time()
-		case updatedAt:
+		case fieldUpdatedAt:
 			h.UpdatedAt = d.time()
-		case transferredAt:
+		case fieldTransferredAt:
 			h.TransferredAt = d.time()
-		case status:
+		case fieldStatus:
 			o.statuses = append(o.statuses, d.raw)
-		case code:
+		case fieldAuthInfo:
 			h.HasCode = true
-		case name:
+		case fieldObjectName:
 			h.Name, o.afterName = d.raw, d.b
 			if o.kind != registry.KindDomain {
 				return
 			}
-		case tld:
+		case fieldDomainTLD:
 			h.TLD = d.raw
-		case expiresAt:
+		case fieldDomainExpiresAt:
 			h.ExpiresAt, o.afterName = d.time(), d.b
 			return
 		}
@@ -105,11 +104,6 @@ func (o *Outline) readHead() {
 // cases and redirects do to it. Of name servers and a verification deadline, it may tell only
 // whether there are any, and whether the deadline holds the name.
 func (o *Outline) State() *registry.Domain {
-	const (
-		nameServer, grace, phase, hostAttribute, expiryGraceEndsAt = 17, 18, 19, 130, 131
-		caseStatus, redirect, pausedAt, deadline                   = 140, 142, 160, 650
-		graceKind, graceEndsAt, isHeld                             = 1, 2, 6
-	)
 	o.Head()
 	s := &o.state
 	s.Statuses, s.Graces, s.NameServers, s.Verification = s.Statuses[:0], s.Graces[:0], nil, nil
@@ -120,31 +114,31 @@ func (o *Outline) State() *registry.Domain {
 	d := decoder{b: o.afterName}
 	for d.next() {
 		switch d.num {
-		case nameServer, hostAttribute:
+		case fieldDomainNameServer, fieldDomainHostAttribute:
 			s.NameServers = o.oneServer[:]
-		case grace:
+		case fieldDomainGrace:
 			var g registry.Grace
 			for in := (decoder{b: d.raw}); in.next(); {
 				switch in.num {
-				case graceKind:
+				case fieldGraceKind:
 					g.Kind = registry.GraceKind(in.val)
-				case graceEndsAt:
+				case fieldGraceEndsAt:
 					g.EndsAt = in.time()
 				}
 			}
 			s.Graces = append(s.Graces, g)
-		case phase:
+		case fieldDomainPhase:
 			s.Phase = registry.DeletionPhase(d.val)
-		case expiryGraceEndsAt:
+		case fieldDomainExpiryGraceEndsAt:
 			s.ExpiryGraceEndsAt = d.time()
-		case pausedAt:
+		case fieldDomainPausedAt:
 			s.PausedAt = d.time()
-		case deadline:
+		case fieldDomainDeadline:
 			s.Verification, o.deadline.IsHeld = &o.deadline, false
 			for in := (decoder{b: d.raw}); in.next(); {
-				o.deadline.IsHeld = o.deadline.IsHeld || (in.num == isHeld && in.bool())
+				o.deadline.IsHeld = o.deadline.IsHeld || (in.num == fieldDeadlineIsHeld && in.bool())
 			}
-		case caseStatus, redirect: // rare enough to be decoded
+		case fieldDomainCaseStatus, fieldDomainRedirect: // rare enough to be decoded
 			return o.Domain()
 		}
 	}
@@ -164,11 +158,11 @@ func (o *Outline) statusNamed(raw []byte) registry.Status {
 
 // HasNameServer reports whether a domain has the name server, as a host object or an attribute.
 func (o *Outline) HasNameServer(server registry.DomainName) bool {
-	const nameServer, hostAttribute, attributeName = 17, 130, 1
 	o.Head()
 	d := decoder{b: o.afterName}
 	for d.next() {
-		if (d.num == nameServer && string(d.raw) == string(server)) || (d.num == hostAttribute && string(rawField(d.raw, attributeName)) == string(server)) {
+		if (d.num == fieldDomainNameServer && string(d.raw) == string(server)) ||
+			(d.num == fieldDomainHostAttribute && string(rawField(d.raw, fieldHostAttributeName)) == string(server)) {
 			return true
 		}
 	}
@@ -178,13 +172,12 @@ func (o *Outline) HasNameServer(server registry.DomainName) bool {
 
 // HasContact reports whether a domain has the contact in any role.
 func (o *Outline) HasContact(id registry.ContactID) bool {
-	const registrant, contact, contactID = 15, 16, 2
 	key := id.Key()
 	is := func(raw []byte) bool { return string(raw) == key || registry.ContactID(raw).Key() == key }
 	o.Head()
 	d := decoder{b: o.afterName}
 	for d.next() {
-		if (d.num == registrant && is(d.raw)) || (d.num == contact && is(rawField(d.raw, contactID))) {
+		if (d.num == fieldDomainRegistrant && is(d.raw)) || (d.num == fieldDomainContact && is(rawField(d.raw, fieldDomainContactID))) {
 			return true
 		}
 	}
@@ -194,10 +187,9 @@ func (o *Outline) HasContact(id registry.ContactID) bool {
 
 // Checks decodes the verification checks of a contact.
 func (o *Outline) Checks() (checks registry.ContactChecks) {
-	const check = 650
 	d := decoder{b: o.row}
 	for d.next() {
-		if d.num == check {
+		if d.num == fieldContactCheck {
 			checks = append(checks, readValue("contact", d.raw, contactCheckFields))
 		}
 	}

@@ -95,6 +95,13 @@ func (tx *Tx) DeletePollHead(id registry.RegistrarID) registry.PollQueue {
 	return h.PollQueue
 }
 
+// These numbers are also read without pollMessageFields.
+const (
+	fieldMessageAction      = 9 // the first of actionFields, which is the clTRID
+	fieldMessageChange      = 30
+	fieldMessageApplication = 110
+)
+
 func pollMessageFields(f *fields, m *registry.PollMessage) {
 	f.time(1, &m.At)
 	number(f, 2, &m.Kind)
@@ -104,14 +111,17 @@ func pollMessageFields(f *fields, m *registry.PollMessage) {
 	optional(f, 6, &m.Transfer, transferFields)
 	f.time(7, &m.ExpiresAt)
 	f.time(8, &m.ActAt)
-	actionFields(f, 9, &m.Action)
+	actionFields(f, fieldMessageAction, &m.Action)
 	f.flag(13, &m.IsRefused)
-	optional(f, 30, &m.Change, changeFields)
+	optional(f, fieldMessageChange, &m.Change, changeFields)
 	optional(f, 20, &m.LowBalance, lowBalanceFields)
 	optional(f, 120, &m.KeyRelay, keyRelayFields)
-	optional(f, 110, &m.Application, applicationStepFields)
+	optional(f, fieldMessageApplication, &m.Application, applicationStepFields)
 	messages(f, 680, &m.Findings, findingFields)
 }
+
+// This number is also read without changeFields.
+const fieldChangeReason = 7
 
 func changeFields(f *fields, c *registry.Change) {
 	number(f, 1, &c.State)
@@ -120,7 +130,7 @@ func changeFields(f *fields, c *registry.Change) {
 	text(f, 4, &c.Case.Type)
 	text(f, 5, &c.Case.Name)
 	text(f, 6, &c.Case.ID)
-	text(f, 7, &c.Reason)
+	text(f, fieldChangeReason, &c.Reason)
 	number(f, 8, &c.Cause)
 	texts(f, 9, &c.Names)
 	optional(f, 650, &c.Deadline, verificationDeadlineFields)

@@ -2,20 +2,32 @@ package store
 
 import "cadastre/registry"
 
+// These numbers are also read without objectFields.
+const (
+	fieldSponsor       = 2
+	fieldCreatedAt     = 4
+	fieldUpdatedAt     = 6
+	fieldTransferredAt = 7
+	fieldStatus        = 10
+	fieldAuthInfo      = 11
+	// fieldObjectName is the name or id, in the list of each kind of object.
+	fieldObjectName = 12
+)
+
 // objectFields are those that all EPP objects have.
 func objectFields(f *fields, p *registry.Provenance, statuses *registry.Statuses) {
 	text(f, 1, &p.ROID)
 	text(f, fieldSponsor, &p.Sponsor)
 	text(f, 3, &p.Creator)
-	f.time(4, &p.CreatedAt)
+	f.time(fieldCreatedAt, &p.CreatedAt)
 	text(f, 5, &p.Updater)
-	f.time(6, &p.UpdatedAt)
-	f.time(7, &p.TransferredAt)
-	texts(f, 10, statuses)
+	f.time(fieldUpdatedAt, &p.UpdatedAt)
+	f.time(fieldTransferredAt, &p.TransferredAt)
+	texts(f, fieldStatus, statuses)
 }
 
 func authInfo(f *fields, a *registry.AuthInfo) {
-	message(f, 11, a, len(a.Hash) > 0, func(f *fields, a *registry.AuthInfo) {
+	message(f, fieldAuthInfo, a, len(a.Hash) > 0, func(f *fields, a *registry.AuthInfo) {
 		f.bytes(1, &a.Salt)
 		f.bytes(2, &a.Hash)
 		f.time(140, &a.ExpiresAt)

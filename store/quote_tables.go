@@ -66,10 +66,9 @@ func (s *search) quickTest(t table) func(row []byte) bool {
 
 // messageHasText looks at the fields of pollMessageFields that search.message redacts.
 func messageHasText(row []byte) bool {
-	const clTRID, change, changeReason, application = 9, 30, 7, 110
 	d := decoder{b: row}
 	for d.next() {
-		if d.num == clTRID || d.num == application || (d.num == change && rawField(d.raw, changeReason) != nil) {
+		if d.num == fieldMessageAction || d.num == fieldMessageApplication || (d.num == fieldMessageChange && rawField(d.raw, fieldChangeReason) != nil) {
 			return true
 		}
 	}
@@ -78,10 +77,10 @@ func messageHasText(row []byte) bool {
 
 // invoiceMayQuote looks at the fields of invoiceFields by which search.creditNote decides.
 func (s *search) invoiceMayQuote(row []byte) bool {
-	const freeText, direct, customer = 13, 1100, 4
 	d := decoder{b: row}
 	for d.next() {
-		if d.num == freeText || (d.num == direct && (s.hasFollowers || string(rawField(d.raw, customer)) == string(s.roid))) {
+		if d.num == fieldInvoiceText ||
+			(d.num == fieldInvoiceDirect && (s.hasFollowers || string(rawField(d.raw, fieldDirectSaleCustomer)) == string(s.roid))) {
 			return true
 		}
 	}

@@ -101,23 +101,22 @@ func (tx *ReadTx) EachContactText(sieve *ContactSieve, after string, fn func(id 
 
 // read picks fields of contactFields out of a row, without decoding the others.
 func (t *ContactTexts) read(row []byte) {
-	const sponsor, postal, voice, email, additionalEmail, identity = 2, 13, 14, 16, 30, 561
 	*t = ContactTexts{Names: t.Names[:0], Places: t.Places[:0]}
 	d := decoder{b: row}
 	for d.next() {
 		switch d.num {
-		case sponsor:
+		case fieldSponsor:
 			t.sponsor = d.raw
-		case postal:
+		case fieldContactPostal:
 			t.readPostal(d.raw)
-		case email:
+		case fieldContactEmail:
 			t.Names = append(t.Names, d.raw)
-		case additionalEmail:
-			t.Names = append(t.Names, rawField(d.raw, 1))
-		case voice:
-			t.Phone = rawField(d.raw, 1)
-		case identity:
-			t.Identity = rawField(d.raw, 3)
+		case fieldContactAdditionalEmail:
+			t.Names = append(t.Names, rawField(d.raw, fieldAdditionalEmailAddress))
+		case fieldContactVoice:
+			t.Phone = rawField(d.raw, fieldPhoneNumber)
+		case fieldContactIdentity:
+			t.Identity = rawField(d.raw, fieldIdentityNumber)
 		}
 	}
 	d.end("contact")
@@ -125,12 +124,11 @@ func (t *ContactTexts) read(row []byte) {
 
 // readPostal picks fields of postalFields.
 func (t *ContactTexts) readPostal(message []byte) {
-	const name, organization, street, city, postalCode = 2, 3, 4, 5, 7
 	for d := (decoder{b: message}); d.next(); {
 		switch d.num {
-		case name, organization:
+		case fieldPostalName, fieldPostalOrganization:
 			t.Names = append(t.Names, d.raw)
-		case street, city, postalCode:
+		case fieldPostalStreet, fieldPostalCity, fieldPostalCode:
 			t.Places = append(t.Places, d.raw)
 		}
 	}
@@ -167,9 +165,8 @@ func (tx *ReadTx) EachOpenCaseFile(fn func(*CaseFile)) {
 // isClosedCase reports whether the row is of a closed case. It decodes only one field of
 // caseFields.
 func isClosedCase(row []byte) bool {
-	const closedAt = 7
 	for d := (decoder{b: row}); d.next(); {
-		if d.num == closedAt {
+		if d.num == fieldCaseClosedAt {
 			return !d.time().IsZero()
 		}
 	}

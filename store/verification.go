@@ -22,13 +22,16 @@ func wrongValueFields(f *fields, w *registry.WrongValue) {
 	number(f, 4, &w.Version.InEntry)
 }
 
+// This number is also read without verificationDeadlineFields.
+const fieldDeadlineIsHeld = 6
+
 func verificationDeadlineFields(f *fields, v *registry.VerificationDeadline) {
 	texts(f, 1, &v.Fields)
 	f.time(2, &v.RequestedAt)
 	f.time(3, &v.SetAt)
 	f.time(4, &v.HoldAt)
 	f.time(5, &v.DeleteAt)
-	f.flag(6, &v.IsHeld)
+	f.flag(fieldDeadlineIsHeld, &v.IsHeld)
 	f.flag(7, &v.DeletionWaits)
 	number(f, 8, &v.PutOffFor)
 }
