@@ -24,10 +24,13 @@ func (tx *ReadTx) InOrder(fn func(tx *ReadTx)) {
 	}
 	src := &orderedSource{Reader: tx.source.(pebble.Reader), cursors: map[string]*orderedCursor{}, spare: map[table]*pebble.Iterator{}}
 	defer src.closeCursors()
-	fn(&ReadTx{
-		source: src, dirty: tx.dirty, requests: tx.requests, passed: tx.passed, maxBound: tx.maxBound,
-		tlds: tx.tlds, registrars: tx.registrars, meta: unsharedRows(), summaries: tx.summaries, changeIndex: tx.changeIndex,
-	})
+	view := &ReadTx{source: src, readHelpers: tx.readHelpers}
+	// A walk leaves the caches of single lookups alone.
+	view.rows = nil
+	view.pollQueues = nil
+	view.isFiltered = false
+	view.meta = unsharedRows()
+	fn(view)
 }
 
 // orderedSource answers lookups from one cursor for each table or zone.

@@ -34,6 +34,18 @@ type ReadTx struct {
 	staged staged
 	// cache answers reads while entries are applied; nil in a view.
 	cache *txCache
+	// blocks and postings are those that were read lately.
+	blocks   keptRanges[string, []storedRow]
+	postings keptRanges[uint64, *postings]
+	// openBlock is nil while a lookup uses it.
+	openBlock atomic.Pointer[openBlock]
+	// passEntry is the result of archivedBefore, once that is known.
+	passEntry atomic.Uint64
+	readHelpers
+}
+
+// readHelpers are the fields of a ReadTx that another view of the same state takes over.
+type readHelpers struct {
 	// dirty is what awaits publication, at least as new as the view.
 	dirty *dirtyNames
 	// requests leads to kept results; nil where none are looked for.
@@ -48,15 +60,8 @@ type ReadTx struct {
 	// for.
 	rows    *rowCache
 	version uint64
-	// blocks and postings are those that were read lately.
-	blocks   keptRanges[string, []storedRow]
-	postings keptRanges[uint64, *postings]
 	// summaries let searches skip contacts; nil where they read all.
 	summaries *contactSummaries
-	// openBlock is nil while a lookup uses it.
-	openBlock atomic.Pointer[openBlock]
-	// passEntry is the result of archivedBefore, once that is known.
-	passEntry atomic.Uint64
 	// changeIndex lets filters skip changes; nil where they read all.
 	changeIndex *changeIndex
 	// passed is told of every scan between two keys; nil: nobody is.
@@ -272,7 +277,8 @@ type Tx struct {
 
 func newTx(db source, hash StateHash, m *txCache, requests *requestIndex) *Tx {
 	m.begin()
-	tx := &Tx{ReadTx: ReadTx{source: db, cache: m, requests: requests, staged: m.spareStaged}, hash: hash, results: m.spareResults}
+	tx := &Tx{ReadTx: ReadTx{source: db, cache: m, staged: m.spareStaged}, hash: hash, results: m.spareResults}
+	tx.requests = requests
 	m.spareStaged, m.spareResults = staged{}, nil
 	return tx
 }
