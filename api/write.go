@@ -13,8 +13,6 @@ import (
 	"strconv"
 	"strings"
 
-	"google.golang.org/protobuf/proto"
-
 	"cadastre/admin/jsondoc"
 	"cadastre/fsm"
 	"cadastre/fsm/core"
@@ -24,9 +22,6 @@ import (
 )
 
 const (
-	// requestOrigin is the origin in the API's request ids, where other request ids have the name
-	// of a node. No node can have this name.
-	requestOrigin = "/api"
 	// maxKeyBytes bounds an Idempotency-Key; a UUID has 36.
 	maxKeyBytes = 255
 	// randomDigestBytes is how many of the eight bytes of a digest are random if the answer has a secret.
@@ -179,27 +174,22 @@ func (c *call) newRequestID(body map[string]any) (*fsmpb.RequestID, error) {
 		}
 	}
 	asked, err := json.Marshal([]any{c.r.Method, c.r.URL.RequestURI(), body}) // sorts the members
-	id := sha256.Sum256(append(registry.LoginHandle(c.person.Registrar, c.person.Name), key...))
+	hash := sha256.Sum256(append(registry.LoginHandle(c.person.Registrar, c.person.Name), key...))
 	digest := sha256.Sum256(asked)
 	if c.route.hasSecret {
 		_, _ = rand.Read(digest[8-randomDigestBytes : 8]) // never fails: crypto/rand ends the process instead
 	}
-	return &fsmpb.RequestID{
-		OriginNode: requestOrigin, BootEpoch: binary.BigEndian.Uint64(id[:]), Counter: 1, ViaNode: c.server.cfg.NodeID,
-		Digest: binary.BigEndian.Uint64(digest[:]),
-	}, err
+	id := fsm.DeriveRequestID(fsm.OriginAPI, hash[:], 1, c.server.cfg.NodeID)
+	id.Digest = binary.BigEndian.Uint64(digest[:])
+	return id, err
 }
 
 // firstResult returns the stored result of the request's first command, or nil if the request is
 // new.
 func (c *call) firstResult() (result *fsmpb.Result, err error) {
-	err = c.view(func(tx *store.ReadTx) error {
-		stored, found := tx.Result(fsm.RequestID(&fsmpb.Command{RequestId: c.requestID}))
-		if !found {
-			return nil
-		}
-		result = &fsmpb.Result{}
-		return proto.Unmarshal(stored, result)
+	err = c.view(func(tx *store.ReadTx) (err error) {
+		result, err = fsm.FindResult(tx, c.requestID)
+		return err
 	})
 	return result, err
 }

@@ -6,15 +6,12 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/base64"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 	"sync"
 	"time"
-
-	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
@@ -30,9 +27,6 @@ const (
 	// changeTimeout limits how long a change of many objects may take. The change continues if the
 	// browser disconnects.
 	changeTimeout = 5 * time.Minute
-	// formOrigin is the origin in the request ids of a form's commands, where other commands have
-	// the name of their node. It is not a valid node name.
-	formOrigin = "/console"
 )
 
 func digest(parts ...any) string {
@@ -64,20 +58,15 @@ func digestOfEntries(fields []field) string {
 // the preview was made.
 func newOnce() string { return fmt.Sprintf("%d-%s", time.Now().Unix(), rand.Text()) }
 
-// attempt returns a number that identifies this attempt at a change. It is the same on every node
-// if the same person sends the form again, so the form's commands get the same request ids.
-func (req *request) attempt() uint64 {
-	sum := sha256.Sum256([]byte(digest(req.Registrar, req.Name, req.r.URL.Path, req.value("_once"))))
-	return binary.BigEndian.Uint64(sum[:])
-}
-
-// requestID returns the request id of a form's n-th command, counting from 1.
+// requestID returns the request id of a form's n-th command, counting from 1. It is the same on
+// every node if the same person sends the form again.
 func (req *request) requestID(n uint64) *fsmpb.RequestID {
-	id := &fsmpb.RequestID{OriginNode: formOrigin, BootEpoch: req.attempt(), Counter: n}
+	attempt := sha256.Sum256([]byte(digest(req.Registrar, req.Name, req.r.URL.Path, req.value("_once"))))
+	via := ""
 	if req.hasSessions { // lower feature levels do not know the field
-		id.ViaNode = req.server.cfg.NodeID
+		via = req.server.cfg.NodeID
 	}
-	return id
+	return fsm.DeriveRequestID(fsm.OriginConsole, attempt[:], n, via)
 }
 
 // attempts tracks the forms that this node is carrying out.
@@ -103,13 +92,12 @@ func (a *attempts) enter(ctx context.Context, form string) (release func(), err 
 // answerRepeated detects a form that was sent before, by the stored success of its first command.
 // It answers such a form with a message and a redirect.
 func (req *request) answerRepeated() (isRepeated bool, err error) {
-	result := &fsmpb.Result{}
-	err = req.view(func(tx *store.ReadTx) error {
-		var stored []byte
-		stored, isRepeated = tx.Result(fsm.RequestID(&fsmpb.Command{RequestId: req.requestID(1)}))
-		return proto.Unmarshal(stored, result)
+	var first *fsmpb.Result
+	err = req.view(func(tx *store.ReadTx) (err error) {
+		first, err = fsm.FindResult(tx, req.requestID(1))
+		return err
 	})
-	if err != nil || !isRepeated || !registry.Code(result.GetCode()).IsSuccess() {
+	if err != nil || first == nil || !registry.Code(first.GetCode()).IsSuccess() {
 		return false, err
 	}
 	req.setFlash("This form has arrived before. Nothing was done twice. If it had several steps, check that all were taken.")

@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"time"
 
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -33,8 +34,6 @@ const (
 	browserLife = 24 * time.Hour
 	// tokenBytes is the size of a form's token and of the browser's cookie.
 	tokenBytes = 16
-	// formOrigin is the origin in the request ids of a form's commands. It is not a valid node name.
-	formOrigin = "/site"
 	// lastCommand is the label of the request id of the command that decides.
 	lastCommand = "last command"
 )
@@ -100,9 +99,7 @@ func (v *visit) reference(label string) string {
 
 func (v *visit) requestID(label string) *fsmpb.RequestID {
 	sum := derive(v.attempt, "request id", label)
-	return &fsmpb.RequestID{
-		OriginNode: formOrigin, ViaNode: v.server.cfg.NodeID, BootEpoch: binary.BigEndian.Uint64(sum), Counter: binary.BigEndian.Uint64(sum[8:]),
-	}
+	return fsm.DeriveRequestID(fsm.OriginSite, sum, binary.BigEndian.Uint64(sum[8:]), v.server.cfg.NodeID)
 }
 
 // lastRequestID returns the request id of the form's last command. A second command under that id

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
@@ -222,10 +220,8 @@ func (v *visit) namePath(below ...string) string {
 // successOf returns the stored result of a request, or nil unless the request has succeeded.
 func (v *visit) successOf(id *fsmpb.RequestID) (success *fsmpb.Result, err error) {
 	err = v.view(func(tx *store.ReadTx) error {
-		stored, found := tx.Result(fsm.RequestID(&fsmpb.Command{RequestId: id}))
-		result := &fsmpb.Result{}
-		err := proto.Unmarshal(stored, result)
-		if found && registry.Code(result.GetCode()).IsSuccess() {
+		result, err := fsm.FindResult(tx, id)
+		if result != nil && registry.Code(result.GetCode()).IsSuccess() {
 			success = result
 		}
 		return err
