@@ -73,10 +73,9 @@ func invoiceRows(list []invoice.Invoice) [][]string {
 
 func writeFiles(ctx context.Context, a *cli.App, client *cli.Client, request *clusterpb.BillingRequest, dir string) ([]invoice.Invoice, error) {
 	defer gcpace.Start(math.MaxInt64)() // each PDF leaves megabytes of garbage in a small heap
-	bar := a.NewProgressBar()
-	defer bar.End()
+	defer a.ClearStatus()
 	total := 0
-	if bar.Enabled {
+	if a.HasStatus() {
 		all, err := read[[]invoice.Invoice](ctx, client, request)
 		if err != nil {
 			return nil, err
@@ -100,11 +99,10 @@ func writeFiles(ctx context.Context, a *cli.App, client *cli.Client, request *cl
 		}
 		list = append(list, file.Invoice)
 		if total > 1 {
-			bar.Update("Writing", int64(min(len(list), total)), int64(total), fmt.Sprint(total, " documents"))
+			a.ShowBar("Writing", int64(min(len(list), total)), int64(total), fmt.Sprint(total, " documents"))
 		}
 		d := file.Document
 		if d == nil {
-			bar.End()
 			a.Printf("No files for %s: a restore lost it. Keep the copy that was sent.\n", file.Invoice.Number)
 			continue
 		}
@@ -117,7 +115,6 @@ func writeFiles(ctx context.Context, a *cli.App, client *cli.Client, request *cl
 			return nil, err
 		}
 		if len(missing) > 0 {
-			bar.End()
 			a.Printf("%s.pdf shows code points for %q: install a font that has these characters, and write it again.\n", d.Invoice.Number, string(missing))
 		}
 		path := filepath.Join(dir, filepath.Base(d.Invoice.Number))

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"cadastre/fsm/fsmpb"
 )
@@ -43,8 +44,10 @@ type App struct {
 	BeforeCommand func(*fsmpb.Command)
 
 	nameOrder nameOrder
-	// activity is nil unless ShowActivity has found a terminal.
-	activity *activity
+	// status is nil unless BeginStatus has found a terminal.
+	status *statusLine
+	// rowsLoggedAt is when ShowRows was first called, or has last printed a line.
+	rowsLoggedAt time.Time
 	// interrupted is nil unless EndTypingAt has found a terminal.
 	interrupted <-chan struct{}
 }

@@ -47,25 +47,25 @@ func (a *App) readUnseen() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	done := a.activity.awaitInput()
+	done := a.status.awaitInput()
 	defer done(true)
 	secret, err := a.untilInterrupted(func() ([]byte, error) { return term.ReadPassword(fd) })
 	return secret, errors.Join(err, term.Restore(fd, before)) // a read that is left behind keeps the echo off
 }
 
-// watchedInput is standard input.
+// watchedInput is standard input, if that is a terminal.
 type watchedInput struct {
 	file *os.File
 	app  *App
 }
 
 func (w *watchedInput) Read(p []byte) (int, error) {
-	done := w.app.activity.awaitInput()
+	done := w.app.status.awaitInput()
 	buffer := make([]byte, len(p)) // a read that is left behind must not write to p
 	got, err := w.app.untilInterrupted(func() ([]byte, error) {
 		n, err := w.file.Read(buffer)
 		return buffer[:n], err
 	})
-	done(bytes.HasSuffix(got, []byte("\n")) && isTerminal(w.file)) // the terminal has echoed it
+	done(bytes.HasSuffix(got, []byte("\n"))) // the terminal has echoed it
 	return copy(p, got), err
 }

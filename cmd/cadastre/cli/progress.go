@@ -3,99 +3,67 @@ package cli
 import (
 	"fmt"
 	"strings"
-	"sync"
 	"time"
 
 	"cadastre/cluster/seed"
 	"cadastre/registry"
 )
 
-// ProgressBar shows a person at a terminal how far some work has come. It prints nothing unless
-// Enabled is true.
-type ProgressBar struct {
-	app     *App
-	Enabled bool
-	shown   int64 // percent
-	dirty   bool  // the cursor is at the end of a bar
+const (
+	// barWidth leaves room for the words around a bar on a terminal of 80 columns.
+	barWidth = 25
+	// rowsLogStep is how often ShowRows prints where there is no status line, and every line stays.
+	rowsLogStep = 10 * time.Second
+)
+
+// ShowBar sets the status to how much of the total is done. whole is the total as people read it,
+// such as "12 MiB".
+func (a *App) ShowBar(what string, done, total int64, whole string) {
+	if !a.HasStatus() {
+		return
+	}
+	percent := min(done, total) * 100 / max(total, 1)
+	full := int(percent * barWidth / 100)
+	a.SetStatus(fmt.Sprintf("%s [%s%s] %3d %% of %s", what, strings.Repeat("#", full), strings.Repeat(".", barWidth-full), percent, whole))
 }
 
-// Show shows how many of the total bytes are done.
-func (b *ProgressBar) Show(what string, done, total int64) {
-	b.Update(what, done, total, fmt.Sprintf("%d MiB", total>>20))
+// ShowBytes shows how many of the total bytes are done.
+func (a *App) ShowBytes(what string, done, total int64) {
+	a.ShowBar(what, done, total, fmt.Sprintf("%d MiB", total>>20))
 }
 
 // ShowPlan shows how many objects of a plan have had their turn.
-func (b *ProgressBar) ShowPlan(c registry.PlanCounts) {
-	b.Update("Changing", int64(c.Total()-c.Waiting), int64(c.Total()), fmt.Sprint(c.Total(), " objects"))
+func (a *App) ShowPlan(c registry.PlanCounts) {
+	a.ShowBar("Changing", int64(c.Total()-c.Waiting), int64(c.Total()), fmt.Sprint(c.Total(), " objects"))
 }
 
-// Update shows how much of the total is done. whole is the total as people read it, such as "12
-// MiB".
-func (b *ProgressBar) Update(what string, done, total int64, whole string) {
-	const width = 40
-	percent := done * 100 / max(total, 1)
-	if !b.Enabled || percent == b.shown {
+// ShowSeed shows how much of a copied state has arrived, until all has.
+func (a *App) ShowSeed(p seed.Progress) {
+	if p.FetchedBytes >= p.TotalBytes {
+		a.ClearStatus()
 		return
 	}
-	b.shown = percent
-	b.dirty = true
-	full := int(percent * width / 100)
-	b.app.Printf("\r%s [%s%s] %3d %% of %s", what, strings.Repeat("#", full), strings.Repeat(".", width-full), percent, whole)
+	a.ShowBar("copying", p.FetchedBytes, p.TotalBytes, fmt.Sprintf("%d MiB from %s", p.TotalBytes>>20, p.Source))
 }
 
-// Println puts a line below the bar.
-func (b *ProgressBar) Println(line string) {
-	b.End()
-	if b.Enabled {
-		b.app.Printf("%s\n", line)
+// ShowRows shows how far a walk over the whole state has come. That can take hours, so a log gets it too.
+func (a *App) ShowRows(part string, rows uint64) {
+	text := fmt.Sprintf("%s: %d rows read", part, rows)
+	switch {
+	case a.HasStatus():
+		a.SetStatus(text)
+	case a.rowsLoggedAt.IsZero():
+		a.rowsLoggedAt = time.Now()
+	case time.Since(a.rowsLoggedAt) >= rowsLogStep:
+		a.Printf("%s\n", text)
+		a.rowsLoggedAt = time.Now()
 	}
 }
 
-// End moves the cursor below the bar, if one was drawn.
-func (b *ProgressBar) End() {
-	if b.dirty {
-		b.app.Printf("\n")
-		b.dirty = false
+// PrintStep tells a person at a terminal that the next step has begun. The line stays.
+func (a *App) PrintStep(line string) {
+	a.ClearStatus()
+	if isTerminal(a.Stderr) {
+		a.Printf("%s\n", line)
 	}
-}
-
-// NewProgressBar returns a bar that is drawn only if standard error is a terminal.
-func (a *App) NewProgressBar() *ProgressBar {
-	return &ProgressBar{app: a, Enabled: isTerminal(a.Stderr), shown: -1}
-}
-
-// progressStep is how often a progress bar is drawn anew.
-const progressStep = 200 * time.Millisecond
-
-// SeedProgress returns a function that shows how much of a copied state has arrived. It returns nil
-// unless standard error is a terminal.
-func (a *App) SeedProgress() func(seed.Progress) {
-	if !isTerminal(a.Stderr) {
-		return nil
-	}
-	var mu sync.Mutex
-	var shownAt time.Time
-	return func(p seed.Progress) {
-		mu.Lock()
-		defer mu.Unlock()
-		if done := p.FetchedBytes == p.TotalBytes; !done && time.Since(shownAt) < progressStep {
-			return
-		}
-		shownAt = time.Now()
-		a.Printf("\r%s", seedBar(p))
-	}
-}
-
-// seedBar draws how far a pull is, on one line.
-func seedBar(p seed.Progress) string {
-	const width = 30
-	filled := 0
-	percent := int64(0)
-	if p.TotalBytes > 0 {
-		done := min(p.FetchedBytes, p.TotalBytes)
-		filled = int(width * done / p.TotalBytes)
-		percent = 100 * done / p.TotalBytes
-	}
-	return fmt.Sprintf("[%s%s] %3d%% %d of %d MiB from %s", strings.Repeat("#", filled), strings.Repeat(".", width-filled),
-		percent, p.FetchedBytes>>20, p.TotalBytes>>20, p.Source)
 }

@@ -11,7 +11,7 @@ import (
 
 // checkPrinter prints problems as they are found, so that it need not keep them in memory.
 type checkPrinter struct {
-	rowProgress
+	app                  *cli.App
 	checked              string // what is checked; empty before the check has begun
 	index                uint64
 	problems, repairable uint64
@@ -19,11 +19,11 @@ type checkPrinter struct {
 }
 
 func newCheckPrinter(a *cli.App) *checkPrinter {
-	return &checkPrinter{rowProgress: newRowProgress(a)}
+	return &checkPrinter{app: a}
 }
 
 func (p *checkPrinter) print(format string, args ...any) {
-	p.clearProgress()
+	p.app.ClearStatus() // standard output may reach the terminal through a pipe
 	_, err := fmt.Fprintf(p.app.Stdout, format, args...)
 	p.err = cmp.Or(p.err, err)
 }
@@ -42,7 +42,7 @@ func (p *checkPrinter) begin(checked string, index uint64, level uint32) {
 	}
 }
 
-func (p *checkPrinter) progress(part check.Part, rows uint64) { p.show(string(part), rows) }
+func (p *checkPrinter) progress(part check.Part, rows uint64) { p.app.ShowRows(string(part), rows) }
 
 func (p *checkPrinter) problem(problem check.Problem) {
 	switch {
@@ -65,7 +65,7 @@ func (p *checkPrinter) end(err error) error {
 	case p.app.JSON && p.checked != "":
 		p.print("\n  ],\n  \"complete\": %t,\n  \"ok\": %t\n}\n", err == nil, err == nil && p.problems == 0)
 	case err != nil:
-		p.clearProgress()
+		p.app.ClearStatus()
 	case p.problems == 0:
 		p.print("Checked %s at index %d: no problems.\n", p.checked, p.index)
 	default:

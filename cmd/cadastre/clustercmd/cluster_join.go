@@ -39,7 +39,7 @@ with the same join token and it continues.
 			if err != nil {
 				return err
 			}
-			joined, err := node.Join(cmd.Context(), cfg, peer, token, a.Stderr, a.SeedProgress())
+			joined, err := node.Join(cmd.Context(), cfg, peer, token, a.Stderr, a.ShowSeed)
 			if err != nil {
 				return err
 			}

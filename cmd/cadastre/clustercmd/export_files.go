@@ -28,8 +28,8 @@ func saveExport(a *cli.App, dir string, isForSheets bool, write func(export.Outp
 		return nil, fmt.Errorf("create %s: %w", dir, err)
 	}
 	defer func() { err = errors.Join(err, remove()) }()
-	files := &exportFiles{dir: filepath.Join(temp, "tables"), progress: newRowProgress(a)}
-	defer files.progress.clearProgress()
+	files := &exportFiles{dir: filepath.Join(temp, "tables"), app: a}
+	defer a.ClearStatus()
 	if err := os.Mkdir(files.dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -55,9 +55,9 @@ func saveExport(a *cli.App, dir string, isForSheets bool, write func(export.Outp
 
 // exportFiles writes the files of an export, one after another.
 type exportFiles struct {
-	dir      string
-	open     *os.File
-	progress rowProgress
+	dir  string
+	open *os.File
+	app  *cli.App
 }
 
 func (f *exportFiles) write(name string, data []byte, rows uint64) (err error) {
@@ -72,7 +72,7 @@ func (f *exportFiles) write(name string, data []byte, rows uint64) (err error) {
 			return err
 		}
 	}
-	f.progress.show(name, rows)
+	f.app.ShowRows(name, rows)
 	_, err = f.open.Write(data)
 	return err
 }

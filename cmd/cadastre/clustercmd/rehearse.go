@@ -221,20 +221,19 @@ func (f *rehearseFlags) rehearse(ctx context.Context, a *cli.App) (_ *calendar.R
 		}
 		job.Names = &names
 	}
-	bar := a.NewProgressBar()
 	step := ""
-	defer bar.End()
+	defer a.ClearStatus()
 	job.Dir = filepath.Join(dir, "copy")
 	job.Progress = func(p rehearsal.Progress) {
 		if p.Step != step {
 			step = p.Step
-			bar.Println(step)
+			a.PrintStep(step)
 		}
 		if p.Done > 0 {
-			bar.Update("days", int64(p.Done), int64(p.Total), fmt.Sprint(p.Total))
+			a.ShowBar("days", int64(p.Done), int64(p.Total), fmt.Sprint(p.Total))
 		}
 	}
-	bar.Println("copying the state")
+	a.PrintStep("copying the state")
 	done, err := f.copyState(ctx, a, job)
 	if err != nil {
 		return nil, err

@@ -16,7 +16,7 @@ import (
 
 // superviseDev keeps the cluster until ctx ends.
 func superviseDev(ctx context.Context, a *cli.App, d *devCluster, requests net.Listener) error {
-	a.HideActivity()
+	a.EndStatus()
 	info := d.info()
 	_ = a.PrintResult(info, d.guide(info)) // a reader that went away is no reason to stop
 	controlCtx, stopControl := context.WithCancel(ctx)

@@ -146,11 +146,10 @@ func (o *objectImport) run(ctx context.Context, a *cli.App, flags *cli.ConnFlags
 		return fmt.Errorf("open the report of the import (--report names another place): %w", err)
 	}
 	report := bufio.NewWriter(f)
-	bar := a.NewProgressBar()
 	options.Report = report
-	options.Progress = func(done, all int) { bar.Update("importing", int64(done), int64(all), fmt.Sprintf("%d objects", all)) }
+	options.Progress = func(done, all int) { a.ShowBar("importing", int64(done), int64(all), fmt.Sprintf("%d objects", all)) }
 	summary, err := migration.Run(ctx, source, options)
-	bar.End()
+	a.ClearStatus()
 	if _, isUnaccepted := errors.AsType[*migration.UnacceptedError](err); isUnaccepted {
 		err = fmt.Errorf("%w. They are listed in %s", err, o.report)
 	}

@@ -68,14 +68,13 @@ func saveBackup(ctx context.Context, a *cli.App, flags *cli.ConnFlags, out strin
 		return nil, err
 	}
 	defer client.Close()
-	bar := a.NewProgressBar()
-	defer bar.End()
+	defer a.ClearStatus()
 	var info *backup.Info
 	err = client.ReadState(ctx, func(archive io.Reader) (err error) {
 		info, err = backup.Save(ctx, backup.SaveConfig{
 			Archive: archive, Path: out, ProgramVersion: node.BuildVersion(), TakenAt: time.Now(),
-			Progress:  func(done, total int64) { bar.Show("receiving", done, total) },
-			Verifying: func() { bar.Println("received; reading it back") },
+			Progress:  func(done, total int64) { a.ShowBytes("receiving", done, total) },
+			Verifying: func() { a.PrintStep("received; reading it back") },
 		})
 		return err
 	})

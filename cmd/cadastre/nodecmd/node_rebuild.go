@@ -111,7 +111,7 @@ func PrepareRebuild(ctx context.Context, a *cli.App, cfg *node.Config, o *Rebuil
 		done()
 		return nil, nil, err
 	}
-	r := &rebuild{cfg: cfg, node: stopped, client: client, peer: client.Address, reason: o.reason, progress: a.SeedProgress()}
+	r := &rebuild{cfg: cfg, node: stopped, client: client, peer: client.Address, reason: o.reason, progress: a.ShowSeed}
 	if r.reason == "" {
 		r.reason = "rebuilt from its peers"
 	}

@@ -85,11 +85,10 @@ func (r *recoverFlags) find(ctx context.Context, a *cli.App, file offsite.Recove
 			return nil, fmt.Errorf("--storage-login: %w", err)
 		}
 	}
-	bar := a.NewProgressBar()
-	r.choice.Progress = func(done, total int64) { bar.Show("checking", done, total) }
-	r.choice.Searching = func(fault error) { bar.Println(cli.Printable(fault.Error()) + "\nLooking for a whole copy.") }
+	r.choice.Progress = func(done, total int64) { a.ShowBytes("checking", done, total) }
+	r.choice.Searching = func(fault error) { a.PrintStep(cli.Printable(fault.Error()) + "\nLooking for a whole copy.") }
 	found, err := offsite.Find(ctx, &file, r.choice)
-	bar.End()
+	a.ClearStatus()
 	if errors.Is(err, offsite.ErrNoStorage) {
 		err = fmt.Errorf("%w. Try again; or if its login, address or host key has changed, "+
 			"add --storage-login FILE, --storage DESTINATION or --storage-host-key KEY", err)

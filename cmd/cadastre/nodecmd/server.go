@@ -67,7 +67,7 @@ cluster, it is being rebuilt, or it stopped because its data differs from the ot
 
 // runNode prints its error itself, since that line must not wait for the log's reader either.
 func runNode(ctx context.Context, a *cli.App, cfg *node.Config) error {
-	a.HideActivity()
+	a.EndStatus()
 	pipe := make(chan os.Signal, 1)
 	signal.Notify(pipe, syscall.SIGPIPE) // otherwise the program ends when that reader goes away
 	defer signal.Stop(pipe)

@@ -123,7 +123,7 @@ func (s *setup) installCertificate(context.Context) error {
 
 func (s *setup) joinCluster(ctx context.Context) error {
 	return s.withLog(func(cfg *node.Config, log io.Writer) error {
-		_, err := node.Join(ctx, cfg, s.join.peer, s.join.token, log, s.app.SeedProgress())
+		_, err := node.Join(ctx, cfg, s.join.peer, s.join.token, log, s.app.ShowSeed)
 		if s.file != nil && cluster.IsRevoked(err) {
 			return errors.New("the file is from before the node's removal: " + newFileAdvice + ", and use the new file")
 		}

@@ -145,9 +145,8 @@ func (p *planning) run(ctx context.Context, a *cli.App, client *cli.Client, acti
 
 // awaitPlan waits for the end of a plan, and prints what it has left out.
 func awaitPlan(ctx context.Context, a *cli.App, client *cli.Client, number uint64, isUndo bool) error {
-	bar := a.NewProgressBar()
-	_, err := plans.Await(ctx, client, number, bar.ShowPlan)
-	bar.End()
+	_, err := plans.Await(ctx, client, number, a.ShowPlan)
+	a.ClearStatus()
 	if err != nil {
 		return fmt.Errorf("%w; a plan goes on without this command, see: cadastre plan show %d", cli.UserError(err), number)
 	}

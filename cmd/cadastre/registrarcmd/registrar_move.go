@@ -103,9 +103,8 @@ func moveRegistrar(ctx context.Context, a *cli.App, client *cli.Client, move *fs
 		return err
 	}
 	if number := result.GetPlan(); number != 0 {
-		bar := a.NewProgressBar()
-		p, err := plans.Await(ctx, client, number, bar.ShowPlan)
-		bar.End()
+		p, err := plans.Await(ctx, client, number, a.ShowPlan)
+		a.ClearStatus()
 		switch {
 		case err != nil:
 			return fmt.Errorf("the move goes on without this command: %w", cli.UserError(err))

@@ -199,8 +199,8 @@ func prepare(a *cli.App, cmd *cobra.Command) {
 		}
 		a.Started = true
 		a.EndTypingAt(cmd.Context().Done())
-		a.ShowActivity(cmd.CommandPath())
-		defer a.HideActivity()
+		a.BeginStatus(cmd.CommandPath())
+		defer a.EndStatus()
 		return inner(cmd, args)
 	}
 }

@@ -89,7 +89,7 @@ type eventPrinter struct {
 
 func (r *eventPrinter) run(ctx context.Context) error {
 	if r.follows {
-		r.app.HideActivity()
+		r.app.EndStatus()
 	}
 	for {
 		err := r.readFromOneNode(ctx)
