@@ -1,7 +1,6 @@
 package escrow
 
 import (
-	"bufio"
 	"cmp"
 	"encoding/xml"
 	"errors"
@@ -14,6 +13,7 @@ import (
 
 	"cadastre/escrow/rdecsv"
 	"cadastre/internal/linesort"
+	"cadastre/internal/xmlbound"
 	"cadastre/registry"
 )
 
@@ -93,10 +93,13 @@ func (c Check) VerifyArchive(unpack func(member func(name string, content io.Rea
 		if v.d != nil || !rdecsv.IsDocument(name) {
 			return v.files.Keep(c.Dir, name, content)
 		}
-		v.in = objectReader{content, maxObjectBytes}
-		v.d = xml.NewDecoder(bufio.NewReaderSize(&v.in, bufferBytes))
+		v.d = newDepositReader(content)
 		return v.read()
 	})
+	if limit, isLimit := errors.AsType[*xmlbound.LimitError](err); isLimit {
+		v.find("XML_PARSE_ERROR", "line %d has no registry object: %v", v.d.Line(), limit)
+		return &v.report, nil
+	}
 	if syntax, isSyntax := errors.AsType[*xml.SyntaxError](err); isSyntax {
 		v.find("XML_PARSE_ERROR", "%v", syntax)
 		return &v.report, nil
@@ -121,8 +124,7 @@ func (c Check) VerifyArchive(unpack func(member func(name string, content io.Rea
 type verifier struct {
 	Check
 	report  Report
-	in      objectReader
-	d       *xml.Decoder
+	d       *xmlbound.Reader
 	grammar map[string]*shape
 	// names has the names of objects and the references to them; recent has the latest references.
 	names  linesort.Sorter
@@ -174,7 +176,6 @@ func (v *verifier) read() error {
 	outline := &element{space: root.Name.Space, name: root.Name.Local, attributes: root.Attr}
 	section := "" // deletes or contents
 	for {
-		v.in.left = maxObjectBytes
 		token, err := v.d.Token()
 		if errors.Is(err, io.EOF) {
 			v.checkOutline(outline)
@@ -197,7 +198,7 @@ func (v *verifier) read() error {
 			section = start.Name.Local
 			continue
 		}
-		object, err := v.element(start, 0)
+		object, err := v.element(start)
 		if err != nil {
 			return err
 		}

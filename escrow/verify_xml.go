@@ -1,11 +1,14 @@
 package escrow
 
 import (
+	"bufio"
 	"encoding/xml"
 	"io"
 	"iter"
 	"maps"
 	"strings"
+
+	"cadastre/internal/xmlbound"
 )
 
 const (
@@ -14,7 +17,16 @@ const (
 	maxObjectElements = 100_000
 	maxObjectDepth    = 16
 	maxObjectBytes    = 16 << 20
+	// objectLevel is the depth of an object itself, within <deposit> and <contents>.
+	objectLevel = 3
+	// spareObjectBytes are allowed beyond maxObjectBytes, because deposits with them have been accepted.
+	spareObjectBytes = 2 * bufferBytes
 )
+
+func newDepositReader(content io.Reader) *xmlbound.Reader {
+	limits := xmlbound.Limits{Depth: objectLevel + maxObjectDepth, PieceElements: maxObjectElements, PieceBytes: maxObjectBytes + spareObjectBytes}
+	return xmlbound.NewReader(bufio.NewReaderSize(content, bufferBytes), limits, nil)
+}
 
 // element is an XML element with its attributes, text and children.
 type element struct {
@@ -67,16 +79,8 @@ func (e *element) one(name string) string {
 }
 
 // element reads the rest of an element that has begun.
-func (v *verifier) element(start xml.StartElement, depth int) (*element, error) {
-	seen := 0
-	return v.elementWithin(start, depth, &seen)
-}
-
-func (v *verifier) elementWithin(start xml.StartElement, depth int, seen *int) (*element, error) {
-	line, _ := v.d.InputPos()
-	if *seen++; *seen > maxObjectElements || depth > maxObjectDepth {
-		return nil, &xml.SyntaxError{Msg: "an object has too many elements to be a registry object", Line: line}
-	}
+func (v *verifier) element(start xml.StartElement) (*element, error) {
+	v.d.JoinElement()
 	e := &element{space: start.Name.Space, name: start.Name.Local, attributes: start.Attr}
 	var text strings.Builder
 	for {
@@ -86,7 +90,7 @@ func (v *verifier) elementWithin(start xml.StartElement, depth int, seen *int) (
 		}
 		switch token := token.(type) {
 		case xml.StartElement:
-			child, err := v.elementWithin(token, depth+1, seen)
+			child, err := v.element(token)
 			if err != nil {
 				return nil, err
 			}
@@ -98,22 +102,6 @@ func (v *verifier) elementWithin(start xml.StartElement, depth int, seen *int) (
 			return e, nil
 		}
 	}
-}
-
-// objectReader fails once it has read left bytes. It stops an endless object before the decoder has
-// gathered it in memory.
-type objectReader struct {
-	r    io.Reader
-	left int
-}
-
-func (r *objectReader) Read(p []byte) (int, error) {
-	if r.left <= 0 {
-		return 0, &xml.SyntaxError{Msg: "an object is too large to be a registry object"}
-	}
-	n, err := r.r.Read(p)
-	r.left -= n
-	return n, err
 }
 
 func keysOf(m map[string]uint64) iter.Seq[string] { return maps.Keys(m) }

@@ -102,7 +102,8 @@ func (f *File) readCamt(text string) error {
 	}
 	decoder := xmlbound.NewDecoder(text)
 	var document camtDocument
-	if err := decoder.Decode(&document); errors.Is(err, xmlbound.ErrLimit) {
+	err := decoder.Decode(&document)
+	if _, isLimit := errors.AsType[*xmlbound.LimitError](err); isLimit {
 		return err
 	} else if err != nil {
 		return fmt.Errorf("the XML is malformed or cut off (%w): fetch the file again", err)

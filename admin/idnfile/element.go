@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/internal/xmlbound"
 	"cadastre/registry/idn"
 )
 
@@ -16,8 +17,8 @@ const (
 	namespace = "urn:ietf:params:xml:ns:lgr-1.0"
 	// maxElements is six times as many as ICANN's Chinese table has.
 	maxElements = 300_000
-	// maxNesting leaves room for the document, <lgr> and <rules> around the deepest rule.
-	maxNesting = idn.MaxDepth + 3
+	// maxNesting leaves room for <lgr> and <rules> around the deepest rule.
+	maxNesting = idn.MaxDepth + 2
 )
 
 // element is an element of the file.
@@ -99,27 +100,23 @@ func isListed(list, name string) bool { return strings.Contains(" "+list+" ", " 
 func parseElements(text []byte) (*element, error) {
 	document := &element{shape: shape{children: "lgr"}}
 	open := []*element{document}
-	count := 0
-	for decoder := xml.NewDecoder(bytes.NewReader(text)); ; {
-		token, err := decoder.Token()
+	tokens := xmlbound.NewReader(bytes.NewReader(text), xmlbound.Limits{Depth: maxNesting, PieceElements: maxElements}, nil)
+	for len(document.children) <= 1 {
+		token, err := tokens.Token()
 		if errors.Is(err, io.EOF) {
 			break
 		}
+		line := tokens.Line()
 		if err != nil {
-			return nil, fmt.Errorf("the file is not well-formed XML in UTF-8: %w", err)
+			return nil, explainXML(err, line)
 		}
 		parent := open[len(open)-1]
-		line, _ := decoder.InputPos()
 		switch token := token.(type) {
 		case xml.StartElement:
+			tokens.JoinElement()
 			e, err := parent.add(token, line)
-			switch count++; {
-			case err != nil:
+			if err != nil {
 				return nil, err
-			case count > maxElements:
-				return nil, e.errorf("a table has at most %d elements", maxElements)
-			case len(open) == maxNesting:
-				return nil, e.errorf("rules are nested more than %d deep", idn.MaxDepth)
 			}
 			open = append(open, e)
 		case xml.EndElement:
@@ -138,6 +135,17 @@ func parseElements(text []byte) (*element, error) {
 		return nil, errors.New("the file must have one element <lgr> (RFC 7940 section 4)")
 	}
 	return document.children[0], nil
+}
+
+func explainXML(err error, line int) error {
+	switch limit, isLimit := errors.AsType[*xmlbound.LimitError](err); {
+	case !isLimit:
+		return fmt.Errorf("the file is not well-formed XML in UTF-8: %w", err)
+	case limit.Of == xmlbound.Depth:
+		return fmt.Errorf("line %d: rules are nested more than %d deep", line, idn.MaxDepth)
+	default:
+		return fmt.Errorf("line %d: a table has at most %d elements", line, maxElements)
+	}
 }
 
 func (e *element) add(start xml.StartElement, line int) (*element, error) {

@@ -2,9 +2,12 @@ package migration
 
 import (
 	"encoding/xml"
+	"errors"
+	"fmt"
 	"io"
 
 	"cadastre/escrow/rdecsv"
+	"cadastre/internal/xmlbound"
 )
 
 const (
@@ -12,6 +15,11 @@ const (
 	// tokens between goroutines small. Up to tokenBatchesAhead batches wait in the channel.
 	tokenBatchBytes   = 32 << 10
 	tokenBatchesAhead = 8
+	// maxObjectBytes limits an object, and any token. It is a hundred times the size of the largest
+	// object that EPP can create.
+	maxObjectBytes = 1 << 20
+	// readAheadBytes are allowed beyond that, since a conversion to UTF-8 reads ahead of the tokens.
+	readAheadBytes = 32 << 10
 )
 
 // xmlTokens splits an XML document into tokens on a goroutine of its own, because that takes longer
@@ -34,23 +42,21 @@ type placedToken struct {
 
 func readTokens(from io.Reader) *xmlTokens {
 	t := &xmlTokens{batches: make(chan []placedToken, tokenBatchesAhead), stop: make(chan struct{})}
-	go t.fill(&rdecsv.Bounded{From: from})
+	go t.fill(xmlbound.NewReader(from, xmlbound.Limits{PieceBytes: maxObjectBytes + readAheadBytes}, rdecsv.Decoded))
 	return t
 }
 
-func (t *xmlTokens) fill(in *rdecsv.Bounded) {
+func (t *xmlTokens) fill(in *xmlbound.Reader) {
 	defer close(t.batches)
-	decoder := xml.NewDecoder(in)
-	decoder.CharsetReader = rdecsv.Decoded
 	var batch []placedToken
 	for next := (placedToken{}); next.err == nil; {
 		batch = make([]placedToken, 0, len(batch)+len(batch)/4)
 		for bytes := 0; bytes < tokenBatchBytes && next.err == nil; bytes += next.bytes {
-			in.Taken = 0
-			next.token, next.err = decoder.Token()
+			start := in.Offset()
+			next.token, next.err = in.Token()
 			next.token = xml.CopyToken(next.token)
-			next.bytes = in.Taken
-			next.line, _ = decoder.InputPos()
+			next.bytes = int(in.Offset() - start)
+			next.line = in.Line()
 			batch = append(batch, next)
 		}
 		select {
@@ -74,14 +80,17 @@ func (t *xmlTokens) beginObject() { t.objectBytes = 0 }
 
 // next returns the next token. An error is final.
 func (t *xmlTokens) next() (xml.Token, error) {
-	if err := rdecsv.CheckObjectSize(t.objectBytes); err != nil {
-		return nil, err
+	if t.objectBytes > maxObjectBytes+readAheadBytes {
+		return nil, errTooLarge()
 	}
 	if len(t.ready) == 0 {
 		t.ready = <-t.batches
 	}
 	next := &t.ready[0]
 	t.line = next.line
+	if _, isLimit := errors.AsType[*xmlbound.LimitError](next.err); isLimit {
+		return nil, errTooLarge()
+	}
 	if next.err != nil {
 		return nil, next.err
 	}
@@ -89,6 +98,8 @@ func (t *xmlTokens) next() (xml.Token, error) {
 	t.objectBytes = t.objectBytes + next.bytes
 	return next.token, nil
 }
+
+func errTooLarge() error { return fmt.Errorf("an object has more than %d octets", maxObjectBytes) }
 
 // decode reads the element that start has opened into v, as xml.Unmarshal does.
 func (t *xmlTokens) decode(v any, start *xml.StartElement) error {

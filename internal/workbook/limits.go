@@ -2,7 +2,6 @@ package workbook
 
 import (
 	"archive/zip"
-	"bufio"
 	"encoding/xml"
 	"errors"
 	"fmt"
@@ -10,6 +9,8 @@ import (
 	"math"
 	"os"
 	"slices"
+
+	"cadastre/internal/xmlbound"
 )
 
 // This file keeps memory bounded. Excelize gets only parts that have passed these limits.
@@ -110,54 +111,30 @@ func readDirectory(file *os.File) (*zip.Reader, error) {
 // limitError is a refusal because of a limit, which is no damage.
 type limitError struct{ error }
 
-// boundedTokens reads XML within maxCellBytes and maxDepth.
-type boundedTokens struct {
-	name    string
-	from    *bufio.Reader
-	decoder *xml.Decoder
-	// bytes were read since the last token outside a cell. cellDepth is that of the open cell, or 0.
-	bytes, depth, cellDepth int
+// partReader reads the XML of a part within maxCellBytes and maxDepth.
+type partReader struct {
+	name   string
+	tokens *xmlbound.Reader
 }
 
-// newDecoder returns one for the part of that name.
-func newDecoder(name string, content io.Reader) *xml.Decoder {
-	b := &boundedTokens{name: name, from: bufio.NewReader(content)}
-	b.decoder = xml.NewDecoder(b)
-	return xml.NewTokenDecoder(b)
+func newPartReader(name string, content io.Reader) partReader {
+	return partReader{name, xmlbound.NewReader(content, xmlbound.Limits{Depth: maxDepth, PieceBytes: maxCellBytes}, nil)}
 }
-
-// ReadByte is how the decoder reads.
-func (b *boundedTokens) ReadByte() (byte, error) {
-	if b.bytes++; b.bytes > maxCellBytes {
-		return 0, limitError{fmt.Errorf("a cell or another element of %.80s has more than %d KiB, which is the limit: shorten it", b.name, maxCellBytes>>10)}
-	}
-	return b.from.ReadByte()
-}
-
-// Read is what the decoder would use if there were no ReadByte.
-func (b *boundedTokens) Read(p []byte) (int, error) { return b.from.Read(p) }
 
 // Token implements xml.TokenReader.
-func (b *boundedTokens) Token() (xml.Token, error) {
-	if b.cellDepth == 0 {
-		b.bytes = 0
+func (r partReader) Token() (xml.Token, error) {
+	token, err := r.tokens.Token()
+	if start, isStart := token.(xml.StartElement); isStart && (start.Name.Local == "c" || start.Name.Local == "si") {
+		r.tokens.JoinElement()
 	}
-	token, err := b.decoder.RawToken()
-	switch token := token.(type) {
-	case xml.StartElement:
-		if b.depth++; b.depth > maxDepth {
-			return nil, limitError{fmt.Errorf("%.80s is nested more than %d deep, which is the limit: save the sheet as CSV", b.name, maxDepth)}
-		}
-		if b.cellDepth == 0 && (token.Name.Local == "c" || token.Name.Local == "si") {
-			b.cellDepth = b.depth
-		}
-	case xml.EndElement:
-		if b.depth == b.cellDepth {
-			b.cellDepth = 0
-		}
-		b.depth--
+	switch limit, isLimit := errors.AsType[*xmlbound.LimitError](err); {
+	case !isLimit:
+		return token, err
+	case limit.Of == xmlbound.Depth:
+		return nil, limitError{fmt.Errorf("%.80s is nested more than %d deep, which is the limit: save the sheet as CSV", r.name, maxDepth)}
+	default:
+		return nil, limitError{fmt.Errorf("a cell or another element of %.80s has more than %d KiB, which is the limit: shorten it", r.name, maxCellBytes>>10)}
 	}
-	return token, err
 }
 
 // copyNeeded writes a workbook with only the parts that a sheet needs into a temporary file, and

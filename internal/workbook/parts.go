@@ -51,7 +51,7 @@ func (p parts) decode(name string, into any) error {
 		return damaged(err)
 	}
 	defer func() { _ = content.Close() }() // only read
-	err = newDecoder(name, content).Decode(into)
+	err = xml.NewTokenDecoder(newPartReader(name, content)).Decode(into)
 	if err != nil {
 		return damaged(err)
 	}
@@ -68,9 +68,9 @@ func (p parts) eachToken(ctx context.Context, name string, limit partLimit, fn f
 		return damaged(err)
 	}
 	defer func() { _ = content.Close() }() // only read
-	decoder := newDecoder(name, content)
+	tokens := newPartReader(name, content)
 	for ctx.Err() == nil {
-		token, err := decoder.Token()
+		token, err := tokens.Token()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
