@@ -190,7 +190,7 @@ check-all: ## The release check: all that .ci/run leaves out, as root on Debian.
 	  WORKERS=$(PROCESSORS) .ci/check-all $(RELEASE_SIZES) SEEDS='$(COMMIT_SEEDS)'
 UNKNOWN_PARTS = $(filter-out $(WAITING_PARTS) $(QUEUED_PARTS) $(ALONE_PARTS),$(PARTS))
 
-# What several parts need is made first, since they run beside each other.
+# What several parts need is made first, since they run beside each other. A part installs the tools that only it needs.
 .PHONY: prepare-check-all
 prepare-check-all: build test-program
 	.ci/install all
