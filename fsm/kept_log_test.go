@@ -17,7 +17,6 @@ import (
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/test/keptlog"
-	"cadastre/test/size"
 )
 
 // keepLog has the log of the world written when its test ends.
@@ -51,12 +50,9 @@ func TestKeptLogs(t *testing.T) {
 			if err != nil || len(files) == 0 {
 				t.Fatalf("no logs are kept: %v", err)
 			}
-			r, histories := &replayer{seen: map[string]*outcomes{}}, 0
-			for _, file := range size.Of(files[:1], files) {
+			r := &replayer{seen: map[string]*outcomes{}}
+			for _, file := range files {
 				err := keptlog.Each(file, func(h *keptlog.History) {
-					if histories++; histories%size.Of(20, 1) != 0 {
-						return
-					}
 					if _, difference := r.replay(t, h); difference != "" {
 						t.Errorf("%s: %s", h.Name, difference)
 					}
@@ -65,11 +61,7 @@ func TestKeptLogs(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if !testing.Short() {
-				checkOutcomes(t, r.seen, r.level)
-			} else if len(r.seen) == 0 {
-				t.Error("nothing was replayed")
-			}
+			checkOutcomes(t, r.seen, r.level)
 		})
 	}
 }

@@ -21,6 +21,7 @@ import (
 	"cadastre/test/await"
 	"cadastre/test/clitest"
 	"cadastre/test/devtest"
+	"cadastre/test/size"
 )
 
 const (
@@ -326,19 +327,16 @@ func readKept(t *testing.T, dir string, m *upgradeManifest) {
 
 // TestStoryUpgradeData opens the data of every release with the present program: the state hash and the
 // objects are as they were, the log is readable, and the node starts, answers as the release did, passes
-// the check and works on, also after the feature level was raised.
+// the check and works on, also after the feature level was raised. Under -short it opens only the last release.
 func TestStoryUpgradeData(t *testing.T) {
 	t.Parallel()
 	requireTool(t, "xz", "xz-utils")
-	releases, err := filepath.Glob(filepath.Join(upgradeDir, "*", "manifest.json"))
-	if err != nil || len(releases) == 0 {
-		t.Fatalf("no data folders in %s: %v", upgradeDir, err)
-	}
-	for _, path := range releases {
-		release := filepath.Dir(path)
+	commits := releasedCommits(t)
+	for _, commit := range size.Of(commits[len(commits)-1:], commits) {
+		release := filepath.Join(upgradeDir, commit)
 		var m upgradeManifest
-		readKeptJSON(t, path, &m)
-		for _, kept := range m.forms() {
+		readKeptJSON(t, filepath.Join(release, "manifest.json"), &m)
+		for _, kept := range size.Of([]string{keptKilled, keptBackup}, m.forms()) {
 			t.Run(filepath.Base(release)+"/"+kept, func(t *testing.T) {
 				t.Parallel()
 				n, state := openKept(t, program(t), release, kept, &m), m
