@@ -72,14 +72,14 @@ test-full: test-program ## Run at their full sizes the tests of the packages tha
 # Like PARTS, they are not taken from the environment.
 STORY := .
 ABOUT := .
-FILES_ABOUT = $(shell grep -liE -e '$(ABOUT)' $(STORY_FILES))
+FILES_ABOUT = $(shell grep -liE -e '$(subst ','\'',$(ABOUT))' $(STORY_FILES))
 CHOSEN_STORIES = $(if $(filter-out .,$(ABOUT)),$(call exactly,TestStory,$(call stories-matching,$(STORY),$(FILES_ABOUT))),^TestStory.*($(STORY)))
 # STORY may go on to name subtests, as in UpgradeData/afb50ce.
 CHOSEN_FILES = $(shell grep -lE "^func TestStory.*($$(sed 's,/[^|]*,,g' <<<'$(STORY)'))" $(FILES_ABOUT) /dev/null)
 
 .PHONY: list-stories
 list-stories: ## List the stories with their files. ABOUT=freeze lists those whose files have that word.
-	@grep -Ho '^func TestStory[A-Za-z0-9_]*' $(FILES_ABOUT) /dev/null | sed 's/:func TestStory/ /' | sort
+	@grep -Ho '^func TestStory[A-Za-z0-9_]*' $(FILES_ABOUT) /dev/null | sed 's/:func TestStory/ /' | grep -E ' .*($(STORY))' | sort
 
 .PHONY: test-stories
 # Nodes that wait for a processor still use it for their timers, so more packages at once would take longer.
@@ -175,9 +175,9 @@ QUEUED_PARTS := later race promises unattended package-test test-systemd test-co
   simulation model zone-years test-rdap test-accessibility test-api work sweep dns-diff fuzz-responder
 ALONE_PARTS := cuts test-night soak-kill soak-faults soak-slow soak-planet
 PARTS := $(WAITING_PARTS) $(QUEUED_PARTS) $(ALONE_PARTS)
-# The sizes with which it runs the parts that would take hours. For other sizes, run a part as a target.
+# The sizes with which it runs the parts. Nothing overrides them, since the results are kept. For other sizes, run a part as a target.
 RELEASE_SIZES := SIMULATION_COMMANDS=50000 MODEL_COMMANDS=2000 FUZZ_TIME=5s MUTATIONS=5000000 YEARS_SEEDS=4 YEARS_EACH=10 WORK_OBJECTS=20000 \
-  API_EXAMPLES=10 UNATTENDED_YEARS=5 LATER_YEARS=5 SOAK_TIME=45s
+  API_EXAMPLES=10 UNATTENDED_YEARS=5 LATER_YEARS=5 SOAK_TIME=45s YEARS_FIRST_SEED=1 MIGRATION_DOMAINS=100000 PROMISES_SEEDS=3 PROMISES_MONTHS=36
 # Its seeds come from the commit. So each commit tries new ones, and a second run meets a failure again.
 COMMIT_SEEDS = $(shell git rev-parse HEAD | head -c 20 | sed 's/..../0x& /g' | xargs printf '%d ')
 
@@ -185,6 +185,7 @@ COMMIT_SEEDS = $(shell git rev-parse HEAD | head -c 20 | sed 's/..../0x& /g' | x
 check-all: ## The release check: all that .ci/run leaves out, as root on Debian. A second run on a commit repeats only what has not passed.
 	$(if $(strip $(PARTS)),,$(error PARTS names no part))
 	$(if $(UNKNOWN_PARTS),$(error there is no part $(UNKNOWN_PARTS)))
+	$(if $(filter-out PARTS=,$(filter %=,$(subst =,= ,$(MAKEOVERRIDES)))),$(error check-all takes only PARTS; for other sizes, run a part as a target))
 	@.ci/part bin/check-all/prepare.log make --no-print-directory prepare-check-all
 	@WAITING='$(filter $(PARTS),$(WAITING_PARTS))' QUEUED='$(filter $(PARTS),$(QUEUED_PARTS))' ALONE='$(filter $(PARTS),$(ALONE_PARTS))' \
 	  WORKERS=$(PROCESSORS) .ci/check-all $(RELEASE_SIZES) SEEDS='$(COMMIT_SEEDS)'
@@ -198,7 +199,9 @@ prepare-check-all: build test-program
 
 # The release check names a file in PASSED_STORIES. The targets that run all stories add each that passes, and skip those that it has.
 test-today test-ahead: REPORT += $(if $(PASSED_STORIES),-passed '$(PASSED_STORIES)')
-SKIP_PASSED = $(if $(wildcard $(PASSED_STORIES)),|$(call exactly,TestStory,$(shell cat '$(PASSED_STORIES)')))
+# Packages that look for goroutines after their last test repeat all, since a story may have passed and left one behind.
+REPEATED_STORIES = $(call stories-in,$(addsuffix /*_test.go,$(call packages-matching,goleak\.VerifyTestMain|clustertest\.Main)))
+SKIP_PASSED = $(if $(wildcard $(PASSED_STORIES)),|$(call exactly,TestStory,$(filter-out $(REPEATED_STORIES),$(shell cat '$(PASSED_STORIES)'))))
 
 # The stories that run under the race detector: parts of their names.
 RACE_STORY := $(call any-of,APIOnThreeNodes IncrementalBackup NodeRebuild OpenID MailAfterARestore RealChildren RealCluster RealNode RealReplica \

@@ -31,18 +31,21 @@ install: | $(BIN) ## Install what `make build` made into PREFIX (/usr/local) bel
 $(BIN):
 	$(MAKE) build
 
+# Each destination has its own, since two parts of the release check stage at once.
+PACKAGE_FILES = bin/package-files-$(firstword $(shell cksum <<<'$(DESTDIR)'))
+
 # Puts PROGRAM, and what the one of this machine writes about itself, in their places.
 .PHONY: stage
 stage:
-	rm -rf bin/package-files
-	$(BIN) package-files bin/package-files --date "$$(date -u -d @$(COMMIT_TIME) +%F)"
-	gzip -9n bin/package-files/man/*
+	rm -rf $(PACKAGE_FILES)
+	$(BIN) package-files $(PACKAGE_FILES) --date "$$(date -u -d @$(COMMIT_TIME) +%F)"
+	gzip -9n $(PACKAGE_FILES)/man/*
 	install -Dm 755 $(PROGRAM) $(DESTDIR)$(PREFIX)/bin/cadastre
-	install -Dm 644 -t $(DESTDIR)$(PREFIX)/share/man/man1 bin/package-files/man/*
-	install -Dm 644 bin/package-files/completion/cadastre.bash $(DESTDIR)$(PREFIX)/share/bash-completion/completions/cadastre
-	install -Dm 644 bin/package-files/completion/_cadastre $(DESTDIR)$(PREFIX)/share/zsh/site-functions/_cadastre
-	install -Dm 644 bin/package-files/completion/cadastre.fish $(DESTDIR)$(PREFIX)/share/fish/vendor_completions.d/cadastre.fish
-	install -Dm 644 -t $(DESTDIR)$(PREFIX)/share/doc/cadastre bin/package-files/node.toml README.md CHANGELOG.md ARCHITECTURE.md CONTRIBUTING.md
+	install -Dm 644 -t $(DESTDIR)$(PREFIX)/share/man/man1 $(PACKAGE_FILES)/man/*
+	install -Dm 644 $(PACKAGE_FILES)/completion/cadastre.bash $(DESTDIR)$(PREFIX)/share/bash-completion/completions/cadastre
+	install -Dm 644 $(PACKAGE_FILES)/completion/_cadastre $(DESTDIR)$(PREFIX)/share/zsh/site-functions/_cadastre
+	install -Dm 644 $(PACKAGE_FILES)/completion/cadastre.fish $(DESTDIR)$(PREFIX)/share/fish/vendor_completions.d/cadastre.fish
+	install -Dm 644 -t $(DESTDIR)$(PREFIX)/share/doc/cadastre $(PACKAGE_FILES)/node.toml README.md CHANGELOG.md ARCHITECTURE.md CONTRIBUTING.md
 	find docs -type f | while read -r file; do install -Dm 644 $$file $(DESTDIR)$(PREFIX)/share/doc/cadastre/$$file || exit; done
 	install -Dm 644 -t $(DESTDIR)$(PREFIX)/share/cadastre deploy/prometheus/cadastre.rules.yml deploy/grafana/cadastre.json
 	install -Dm 755 -t $(DESTDIR)$(PREFIX)/share/cadastre deploy/package/prepare.sh
@@ -54,6 +57,7 @@ stage:
 	install -d $(DESTDIR)$(PREFIX)/lib/systemd/system
 	sed 's#/usr/bin/cadastre#$(PREFIX)/bin/cadastre#' deploy/systemd/cadastre.service > $(DESTDIR)$(PREFIX)/lib/systemd/system/cadastre.service
 	chmod 644 $(DESTDIR)$(PREFIX)/lib/systemd/system/cadastre.service
+	rm -r $(PACKAGE_FILES)
 
 .PHONY: package-tools
 package-tools:

@@ -11,12 +11,13 @@ import (
 )
 
 // sampleMakefile has parts that note in bin/ran that they have run. The part "second" fails while bin/broken exists.
+// The part "editing" passes a story on a changed file, and undoes the change.
 const sampleMakefile = `waiting first last:
 	@echo $@ >>bin/ran
 second:
 	@echo $@ >>bin/ran; test ! -e bin/broken
 editing:
-	@echo "# edited" >>Makefile
+	@echo Story >>$(PASSED_STORIES); echo "# edited" >>Makefile; git checkout Makefile
 `
 
 // sampleRepository has the scripts of .ci and sampleMakefile.
@@ -87,10 +88,17 @@ func TestReleaseCheckRepeatsOnlyWhatHasNotPassed(t *testing.T) {
 
 func TestReleaseCheckKeepsNoResultOfChangedFiles(t *testing.T) {
 	r := newSampleRepository(t)
-	output, hasPassed := r.run(`WAITING= QUEUED=editing ALONE= WORKERS=1 .ci/check-all`)
-	if hasPassed || !strings.Contains(output, "FAIL editing has no result") {
-		t.Errorf("the files have changed during a part, and the check says:\n%s", output)
+	for range 2 {
+		output, hasPassed := r.run(`WAITING= QUEUED=editing ALONE= WORKERS=1 .ci/check-all`)
+		if hasPassed || !strings.Contains(output, "FAIL editing has no result") {
+			t.Errorf("a file has changed during a part, and the check says:\n%s", output)
+		}
+		if passed := r.mustRun("cat bin/check-all/*/editing.passed"); passed != "Story\n" {
+			t.Errorf("the stories of an earlier run are kept: %q", passed)
+		}
 	}
+
+	r.mustRun("touch uncommitted")
 	if output := r.requireRun(false); !strings.Contains(output, "commit your changes first") {
 		t.Errorf("the refusal is:\n%s", output)
 	}

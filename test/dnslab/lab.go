@@ -68,7 +68,7 @@ func Enter(t testing.TB, programs ...string) *Lab {
 		args = append(args, "-test.bench="+pattern, "-test.benchtime=1x")
 	}
 	flag.Visit(func(f *flag.Flag) {
-		if !strings.HasPrefix(f.Name, "test.") || f.Name == "test.parallel" {
+		if !strings.HasPrefix(f.Name, "test.") || f.Name == "test.parallel" || f.Name == "test.short" {
 			args = append(args, "-"+f.Name+"="+f.Value.String())
 		}
 	})
