@@ -107,19 +107,20 @@ freeze-level: ## At a release: keep the log's language as that of its feature le
 	@test -n "$(LEVEL)" || { echo "say which: make freeze-level LEVEL=5"; exit 2; }
 	protoc -I . --descriptor_set_out=fsm/levels/level$(LEVEL).binpb fsm/fsmpb/command.proto
 
-# The packages whose tests write the kept logs.
+# The packages whose tests write the kept logs. One test of the site is added, since no other has a customer cancel an order.
 RECORDED_TESTS = ./fsm ./fsm/model ./fsm/house ./fsm/billing ./query/invoice ./admin/bankfile ./escrow/migration
 
 .PHONY: upgrade-data
 upgrade-data: ## Keep data of release RELEASE, which the present sources must be: folders, backups, a recovery file, answers, and the logs of the tests; as root.
 	@test -n "$(RELEASE)" || { echo "say which: make upgrade-data RELEASE=COMMIT [PROGRAM=/path/to/its/cadastre]"; exit 2; }
-	CADASTRE_UPGRADE_DATA=$(CURDIR)/testdata/upgrade/$(RELEASE) CADASTRE_TEST_BINARY=$(PROGRAM) $(GO) test ./test/e2e -run '^TestMakeUpgrade' -count 1 -v -timeout $(TEST_TIMEOUT)
+	CADASTRE_UPGRADE_DATA=$(CURDIR)/testdata/upgrade/$(RELEASE) CADASTRE_TEST_PROCESSES=1 CADASTRE_TEST_BINARY=$(PROGRAM) $(GO) test ./test/e2e -run '^TestMakeUpgrade' -count 1 -v -timeout $(TEST_TIMEOUT)
 	@if [ -z "$(PROGRAM)" ]; then set -e; rm -f testdata/upgrade/$(RELEASE)/*.jsonl.gz; \
-	  logs=$$(mktemp -d); trap 'rm -r $$logs' EXIT; mkdir $$logs/log $$logs/simulation; \
+	  logs=$$(mktemp -d); trap 'rm -r $$logs' EXIT; mkdir $$logs/log $$logs/simulation $$logs/site; \
 	  CADASTRE_KEEP_LOG=$$logs/log $(GO) test $(RECORDED_TESTS) -skip '^Test(KeptLogs$$|Make|StoryBooksOfReleases|StoryUBL|StoryFollowSixtyDays|Migration|TaxOfSales)' -count 1 -timeout $(TEST_TIMEOUT); \
 	  CADASTRE_KEEP_LOG=$$logs/simulation $(GO) test ./fsm/simulation -run '^TestSimulation$$' -count 1; \
-	  for name in log simulation; do \
-	    CADASTRE_KEEP_LOG=$$logs/$$name CADASTRE_PACK_LOG=$(CURDIR)/testdata/upgrade/$(RELEASE)/$$name $(GO) test ./fsm -run '^TestMakeKeptLog$$' -count 1; \
+	  CADASTRE_KEEP_LOG=$$logs/site $(GO) test ./console/portal -run '^TestOnlyItsCustomerCancelsAnOrder$$' -count 1; \
+	  for name in log simulation site; do \
+	    CADASTRE_KEEP_LOG=$$logs/$$name CADASTRE_PACK_LOG=$(CURDIR)/testdata/upgrade/$(RELEASE)/$$name $(GO) test ./fsm -run '^TestMakeKeptLog$$' -count 1 -timeout $(TEST_TIMEOUT); \
 	  done; fi
 
 .PHONY: keep-released
