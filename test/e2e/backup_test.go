@@ -25,6 +25,7 @@ import (
 	"cadastre/internal/devcluster"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/await"
 	"cadastre/test/clitest"
 	"cadastre/test/devtest"
 )
@@ -33,7 +34,7 @@ import (
 // addresses. Its nodes are run as an operator would, with `cadastre server`.
 type offlineCluster struct {
 	t       *testing.T
-	c       *devtest.Cluster
+	c       *devtest.Cluster // nil for the kept nodes of a release
 	info    *devcluster.Info
 	servers map[string]*exec.Cmd
 }
@@ -49,11 +50,7 @@ func killAll(t *testing.T, c *devtest.Cluster) *offlineCluster {
 func newOffline(t *testing.T, c *devtest.Cluster, info *devcluster.Info) *offlineCluster {
 	t.Helper()
 	o := &offlineCluster{t: t, c: c, info: info, servers: map[string]*exec.Cmd{}}
-	t.Cleanup(func() {
-		for id := range o.servers {
-			o.stop(id)
-		}
-	})
+	t.Cleanup(o.stopAll)
 	t.Cleanup(func() {
 		if len(o.servers) > 0 {
 			c.VerifyZones(program(t), o.info)
@@ -101,8 +98,36 @@ func (o *offlineCluster) stop(id string) {
 		o.t.Error(err)
 	}
 	if err := command.Wait(); err != nil {
-		o.t.Errorf("%s ended with %v\n%s", id, err, o.c.Logs())
+		o.t.Errorf("%s ended with %v\n%s", id, err, o.readLogs())
 	}
+}
+
+func (o *offlineCluster) stopAll() {
+	for id := range o.servers {
+		o.stop(id)
+	}
+}
+
+// readLogs returns the ends of the nodes' logs, for a failing test.
+func (o *offlineCluster) readLogs() (text string) {
+	const tailOctets = 4000
+	for _, n := range o.info.Nodes {
+		if tail, err := devcluster.ReadTail(n.Log, tailOctets); err == nil {
+			text += fmt.Sprintf("== %s\n%s\n", n.Log, tail)
+		}
+	}
+	return text
+}
+
+// eventually tries until try succeeds. After the timeout it fails the test with the logs.
+func (o *offlineCluster) eventually(timeout time.Duration, what string, try func() error) {
+	o.t.Helper()
+	await.NoError(o.t, timeout, what, func() error {
+		if err := try(); err != nil {
+			return fmt.Errorf("%w\n%s", err, o.readLogs())
+		}
+		return nil
+	})
 }
 
 func (o *offlineCluster) loseData(ids ...string) {
@@ -118,7 +143,7 @@ func (o *offlineCluster) must(args ...string) string {
 	o.t.Helper()
 	r := devtest.Run(o.t, program(o.t), args...)
 	if r.Code != cli.ExitOK {
-		o.t.Fatalf("cadastre %q: %d %s%s\n%s", args, r.Code, r.Stdout, r.Stderr, o.c.Logs())
+		o.t.Fatalf("cadastre %q: %d %s%s\n%s", args, r.Code, r.Stdout, r.Stderr, o.readLogs())
 	}
 	return r.Stdout
 }
@@ -155,7 +180,7 @@ func (o *offlineCluster) members(id string) (membersAnswer, error) {
 // waitVoters waits until so many nodes vote, there are no others, and all have one state.
 func (o *offlineCluster) waitVoters(asked string, count int) {
 	o.t.Helper()
-	o.c.Eventually(30*time.Second, fmt.Sprintf("%d voters of one state", count), func() error {
+	o.eventually(30*time.Second, fmt.Sprintf("%d voters of one state", count), func() error {
 		answer, err := o.members(asked)
 		if err != nil {
 			return err

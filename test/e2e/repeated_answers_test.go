@@ -34,6 +34,8 @@ type repeatedAnswers struct {
 	peers []clusterpb.PeerClient
 	asked []*fsmpb.Command
 	first []*fsmpb.Result
+	// forgotten is how many of the first commands are too old to be sent again.
+	forgotten int
 }
 
 // newRepeatedAnswers speaks to the nodes with the certificate of the first.
@@ -72,7 +74,7 @@ func (r *repeatedAnswers) ask(command *fsmpb.Command) *fsmpb.Result {
 			last = fmt.Sprint(response, err)
 		}
 		if pause.For(ctx, loadRetry) != nil {
-			r.o.t.Fatalf("no leader answers %v: %v\n%s", command, last, r.o.c.Logs())
+			r.o.t.Fatalf("no leader answers %v: %v\n%s", command, last, r.o.readLogs())
 		}
 	}
 }
@@ -91,10 +93,11 @@ func (r *repeatedAnswers) round(prefix string) {
 	}
 }
 
-// again sends every command once more.
+// again sends the commands once more.
 func (r *repeatedAnswers) again(when string) {
 	r.o.t.Helper()
-	for i, command := range r.asked {
+	for i := r.forgotten; i < len(r.asked); i++ {
+		command := r.asked[i]
 		if result := r.ask(command); !proto.Equal(result, r.first[i]) {
 			r.o.t.Errorf("%s: %v was answered %v, now %v", when, command, r.first[i], result)
 		}

@@ -237,10 +237,11 @@ func packFolder(t *testing.T, binary, config, archive string) heldAnswer {
 	return verifyNode(t, binary, config)
 }
 
-// pack puts a directory of the parent into an archive.
-func pack(t *testing.T, archive, parent, name string) {
+// pack puts files and directories of the parent into an archive.
+func pack(t *testing.T, archive, parent string, names ...string) {
 	t.Helper()
-	if message, err := exec.Command("tar", "-cf", archive, "-I", "xz -9", "--owner=0", "--group=0", "-C", parent, name).CombinedOutput(); err != nil {
+	args := append([]string{"-cf", archive, "-I", "xz -9", "--owner=0", "--group=0", "-C", parent}, names...)
+	if message, err := exec.Command("tar", args...).CombinedOutput(); err != nil {
 		t.Fatalf("tar: %s", message)
 	}
 	keptFile(t, filepath.Dir(archive), filepath.Base(archive))

@@ -23,10 +23,12 @@ import (
 	"cadastre/test/devtest"
 )
 
-// earlierProgram builds the program of an earlier commit. It skips the test where the
-// history is missing, as in a shallow clone.
-func earlierProgram(t *testing.T, revision string) string {
+// buildPreviousRelease builds the only earlier program that tests run; of older ones they open kept
+// data. It skips the test where the history is missing, as in a shallow clone.
+func buildPreviousRelease(t *testing.T) string {
 	t.Helper()
+	commits := releasedCommits(t)
+	revision := commits[len(commits)-1]
 	git := func(args ...string) (string, error) {
 		out, err := exec.Command("git", args...).CombinedOutput()
 		return strings.TrimSpace(string(out)), err
@@ -62,7 +64,7 @@ func (o *offlineCluster) features(id string) featuresAnswer {
 // leadOn hands leadership to the node and waits until all know.
 func (o *offlineCluster) leadOn(id string) {
 	o.t.Helper()
-	o.c.Eventually(30*time.Second, id+" leads", func() error {
+	o.eventually(30*time.Second, id+" leads", func() error {
 		if r := o.try(id, "cluster", "transfer-leader", id); r.Code != cli.ExitOK {
 			return fmt.Errorf("transfer: %s", r.Stderr)
 		}
@@ -85,11 +87,11 @@ func (o *offlineCluster) try(id string, args ...string) devcluster.Result {
 func (o *offlineCluster) awaitMore(l *steadyLoad, more int) {
 	o.t.Helper()
 	want := l.count() + more
-	o.c.Eventually(60*time.Second, fmt.Sprintf("%d more domains", more), func() error {
+	o.eventually(60*time.Second, fmt.Sprintf("%d more domains", more), func() error {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		if len(l.failures) > 0 {
-			o.t.Fatalf("load: %s\n%s", l.failures[0], o.c.Logs())
+			o.t.Fatalf("load: %s\n%s", l.failures[0], o.readLogs())
 		}
 		if len(l.done) < want {
 			return fmt.Errorf("%d of %d", len(l.done), want)
@@ -120,9 +122,9 @@ func releasedCommits(t *testing.T) []string {
 }
 
 // startEarlierCluster runs three nodes of an earlier program as an operator would.
-func startEarlierCluster(t *testing.T, before string) *offlineCluster {
+func startEarlierCluster(t *testing.T, before string, args ...string) *offlineCluster {
 	t.Helper()
-	c := devtest.Start(t, before)
+	c := devtest.Start(t, before, args...)
 	info := c.Info()
 	if code := c.Stop(); code != cli.ExitOK {
 		t.Fatalf("stopping ended with %d", code)
@@ -134,76 +136,13 @@ func startEarlierCluster(t *testing.T, before string) *offlineCluster {
 	return o
 }
 
-// TestStoryStoppedUpgrade kills three nodes of each release together under load, so that they stand at
-// different entries and their logs reach beyond their states. The present program must take them
-// from there to one state that has all that was acknowledged, and go on after the level is raised.
-func TestStoryStoppedUpgrade(t *testing.T) {
-	t.Parallel()
-	for _, commit := range releasedCommits(t) {
-		t.Run(commit, func(t *testing.T) {
-			t.Parallel()
-			stoppedUpgrade(t, earlierProgram(t, commit))
-		})
-	}
-}
-
-func stoppedUpgrade(t *testing.T, before string) {
-	o := startEarlierCluster(t, before)
-	keys := o.apexRecords("n1", dns.TypeDNSKEY)
-	answers := newRepeatedAnswers(t, o)
-	answers.round("before")
-	load := startLoadWithRefusals(t, o.info, "n1", "n2", "n3")
-	o.awaitMore(load, 200)
-	answers.round("last")
-	o.killTogether()
-	acknowledged := load.settle(t)
-
-	for _, n := range o.info.Nodes {
-		held := verifyNode(t, program(t), n.Config)
-		t.Logf("%s has applied entry %d, and its log ends at %d", n.ID, held.AppliedIndex, held.LogLast)
-	}
-	for _, n := range o.info.Nodes {
-		o.start(n.ID)
-	}
-	requireWhole := func(stage string) {
-		answers.again(stage)
-		answers.round(stage)
-		o.waitVoters("n1", 3)
-		for _, n := range o.info.Nodes {
-			o.requireDomains(n.ID, slices.Concat(acknowledged, answers.names()))
-		}
-	}
-	requireWhole("started")
-	o.operate("n1", "cluster", "raise-level")
-	requireWhole("raised")
-	if found := o.features("n2"); found.Level != registry.MaxFeatureLevel {
-		t.Errorf("at the end: %+v", found)
-	}
-	o.requireSigning(program(t), "n2", keys)
-	o.operate("n3", "check")
-	o.refuseOldProgram(before)
-}
-
-// killTogether ends all nodes as a crash would, before any can notice the end of another.
-func (o *offlineCluster) killTogether() {
-	o.t.Helper()
-	for _, server := range o.servers {
-		noError(o.t, server.Process.Kill())
-	}
-	for _, server := range o.servers {
-		_ = server.Wait() // it reports the signal
-	}
-	clear(o.servers)
-}
-
 // TestStoryRollingUpgrade upgrades a cluster of the last release node by node under load, with the leader
 // on each side of the mix, and raises the feature level at the end. The load has commands that are
 // refused, and such as are sent again later; all nodes have one state hash at every step, and every
 // answer stands. At the end each node signs with the keys that the earlier program made.
 func TestStoryRollingUpgrade(t *testing.T) {
 	t.Parallel()
-	commits := releasedCommits(t)
-	before := earlierProgram(t, commits[len(commits)-1])
+	before := buildPreviousRelease(t)
 	o := startEarlierCluster(t, before)
 	o.waitVoters("n1", 3)
 	keys := o.apexRecords("n1", dns.TypeDNSKEY)
@@ -251,7 +190,7 @@ func TestStoryRollingUpgrade(t *testing.T) {
 // apexRecords returns the zone's records of a type and their signatures, once the node has both.
 func (o *offlineCluster) apexRecords(id string, rrtype uint16) (records []dns.RR) {
 	o.t.Helper()
-	o.c.Eventually(60*time.Second, id+" serves the signed zone", func() error {
+	o.eventually(60*time.Second, id+" serves the signed zone", func() error {
 		reply, err := askDNSSEC(o.node(id).DNS, "example.", rrtype)
 		if err != nil {
 			return err
@@ -278,7 +217,7 @@ signed-by-%[1]s.example. 3600 IN NS ns2.signing.test.
 		o.t.Fatalf("the command line cannot import through %s: %s%s", id, r.Stdout, r.Stderr)
 	}
 	var soa []dns.RR
-	o.c.Eventually(60*time.Second, id+" publishes a new serial", func() error {
+	o.eventually(60*time.Second, id+" publishes a new serial", func() error {
 		if soa = o.apexRecords(id, dns.TypeSOA); soa[0].(*dns.SOA).Serial == before {
 			return fmt.Errorf("the serial is still %d", before)
 		}
@@ -313,7 +252,7 @@ func (o *offlineCluster) upgrade(id string) {
 	o.t.Helper()
 	o.stop(id)
 	o.start(id)
-	o.c.Eventually(30*time.Second, id+" serves again", func() error {
+	o.eventually(30*time.Second, id+" serves again", func() error {
 		_, err := o.members(id)
 		return err
 	})

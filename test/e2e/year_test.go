@@ -50,7 +50,7 @@ type yearStory struct {
 	closed []string
 }
 
-// TestStoryLiveThroughAYear runs a country-code registry for 400 days. It begins on release 0.3.0, is upgraded,
+// TestStoryLiveThroughAYear runs a country-code registry for 400 days. It begins on the previous release, is upgraded,
 // loses a leader, undoes a theft and is restored. On each day of the script, names, zones, accounts,
 // invoices, mail and events must be exactly as the script says.
 func TestStoryLiveThroughAYear(t *testing.T) {
@@ -84,9 +84,9 @@ func TestStoryLiveThroughAYear(t *testing.T) {
 	}
 }
 
-// startYear starts three nodes of release 0.3.0 with a mail relay, a webhook and daily backups.
+// startYear starts three nodes of the previous release with a mail relay, a webhook and daily backups.
 func startYear(t *testing.T, start time.Time, files map[string]string) *yearStory {
-	before, relay := earlierProgram(t, firstWithSite), smtptest.Start(t)
+	before, relay := buildPreviousRelease(t), smtptest.Start(t)
 	c := devtest.Start(t, before, "--clock", start.Format(time.RFC3339), "--tld-file", clitest.TempFile(t, "xa.toml", files["xa.toml"]))
 	y := &yearStory{
 		featureSession: &featureSession{session: newSession(t, before, c), info: c.Info()},
@@ -270,11 +270,7 @@ func (y *yearStory) closeMonth() {
 	y.closed = append(y.closed, month)
 	y.command([]string{"billing", "close", "--month", month}, "approved")
 	y.command([]string{"billing", "status"}, "until "+y.now.Format("2006-01")+" can be closed")
-	sender := "nic.test" // release 0.3.0 names the domain of mail.from
-	if y.binary == program(y.t) {
-		sender = "Example Registry" // the site's name
-	}
-	y.want.closeMonth(sender)
+	y.want.closeMonth("Example Registry") // the site's name
 }
 
 // upgrade stops all nodes, and starts them with the present program. Staff use that program from now on.
