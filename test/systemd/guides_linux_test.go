@@ -8,8 +8,8 @@ import (
 	"cadastre/internal/devcluster"
 )
 
-// earlierRelease is the commit of 0.5.0, from which an upgrade needs every step of the guide.
-const earlierRelease = "d0114b55"
+// previousRelease is the commit of 0.9.0.
+const previousRelease = "b51e3dd4"
 
 func TestUnderSystemd(t *testing.T) {
 	if os.Getenv("CADASTRE_TEST_DEBIAN") == "" || os.Geteuid() != 0 {
@@ -23,18 +23,18 @@ func TestUnderSystemd(t *testing.T) {
 		runOnMachines(t, "operate.sh", "PROGRAM="+program)
 	})
 	t.Run("upgrade", func(t *testing.T) {
-		runOnMachines(t, "upgrade.sh", "PROGRAM="+program, "OLD_PROGRAM="+buildEarlierRelease(t), "OLD_COMMIT="+earlierRelease)
+		runOnMachines(t, "upgrade.sh", "PROGRAM="+program, "OLD_PROGRAM="+buildPreviousRelease(t), "OLD_COMMIT="+previousRelease)
 	})
 }
 
-func buildEarlierRelease(t *testing.T) string {
-	if exec.Command("git", "cat-file", "-e", earlierRelease).Run() != nil {
-		t.Skipf("SKIPPED: this checkout lacks the commit %s to upgrade from (a shallow clone, or no clone)", earlierRelease)
+func buildPreviousRelease(t *testing.T) string {
+	if exec.Command("git", "cat-file", "-e", previousRelease).Run() != nil {
+		t.Skipf("SKIPPED: this checkout lacks the commit %s to upgrade from (a shallow clone, or no clone)", previousRelease)
 	}
-	if built := os.Getenv("CADASTRE_TEST_EARLIER_RELEASE"); built != "" {
+	if built := os.Getenv("CADASTRE_TEST_LAST_RELEASE"); built != "" {
 		return built
 	}
-	program, err := devcluster.BuildCommit(t.Context(), t.TempDir(), earlierRelease)
+	program, err := devcluster.BuildCommit(t.Context(), t.TempDir(), previousRelease)
 	if err != nil {
 		t.Fatal(err)
 	}

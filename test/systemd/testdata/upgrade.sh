@@ -1,10 +1,9 @@
-# Ann upgrades three nodes that an older release has set up, and then changes their settings by the file.
+# Ann upgrades three nodes that the previous release has set up, and then changes their settings by the file.
 . ./machines.sh
 mkdir $lab/sources
 git -C "$repository" archive "$OLD_COMMIT" | tar -x -C $lab/sources
 pack $lab/sources "$OLD_PROGRAM" old
 pack "$repository" "$PROGRAM" new
-sed -i 's/, umask=0077//' $lab/debian/etc/sudoers.d/ann # that release needs the usual mask
 for n in 9 1 2 3; do rent $n old; done
 describe_registry
 desk "$(guide getting-started/production 'Prepare the cluster')"
@@ -17,24 +16,26 @@ on 1 "$(guide operators/upgrade 'Before you begin')"
 on 2 'sudo sh -c "rm -rf /var/lib/cadastre/backups/*.backup"'
 on 2 "$(guide operators/upgrade 'Before you begin') --follow 3s"
 shows 'a copy of node n2'
-shows 'Stop all nodes'
+shows 'Upgrade one node at a time'
 
+# She takes each way of the guide: the first for one node, and the second for all.
+on 3 "$(guide operators/upgrade 'one node at a time')"
+eventually is_whole
 for n in 1 2 3; do on $n "$(guide operators/upgrade 'all nodes at once' 1)"; done
 for n in 1 2 3; do on $n "$(guide operators/upgrade 'all nodes at once' 2)"; done
 desk "$(guide operators/upgrade 'all nodes at once' 2 | grep apt)"
 eventually is_whole
 for n in 1 2 3; do serves "192.0.2.$n"; done
 desk "$(guide operators/upgrade 'Raise the feature level' 1)"
-shows 'feature level 8'
+shows 'feature level 12'
 shows 'no problems'
 desk "$(guide operators/upgrade 'Raise the feature level' 2)"
 eventually desk 'cadastre cluster features | grep "feature level 13"'
-eventually status_has YearlyCertificates
 desk 'cadastre ca renew'
-eventually desk '! cadastre status --json | grep YearlyCertificates'
 desk 'cadastre check; cadastre tld show example | grep "^renew_price.*14.00"'
 
-# These nodes have no record of what setup wrote, so replacing a value takes her word.
+# Nodes that 0.5.0 has set up have no record of what setup wrote. Without one, replacing a value takes her word.
+for n in 1 2 3; do on $n 'sudo rm /etc/cadastre/setup.json'; done
 desk 'echo second-password > mail-password'
 refused add_secondary
 shows 'add --overwrite mail-password'
@@ -42,7 +43,7 @@ desk "$(guide operators/nodes "Change a node's settings" | sed 's/--apply/& --ov
 lacks 'need a restart|Kept as'
 for n in 1 2 3; do eventually transfers $n; done
 
-# They have told the cluster their other addresses since the level was raised.
+# The cluster knows the other addresses of the upgraded nodes.
 desk "$(guide operators/nodes 'Remove a node')"
 eventually desk 'cadastre tld show example | sed s/192.0.2.3/192.0.2.4/ > policy.toml; cadastre tld apply -f policy.toml --yes'
 eventually status_has 'has the address 2001:db8::3'
