@@ -185,7 +185,9 @@ func TestStoryEveryPage(t *testing.T) {
 			return v.person != "operator" || (v.route != "/cluster" && v.route != "/domains/{name}")
 		}))
 	})
-	t.Run("hides what is another's", func(t *testing.T) { checkIsolation(t, s) })
+	if !testing.Short() { // it takes longer than all the others together
+		t.Run("hides what is another's", func(t *testing.T) { checkIsolation(t, s) })
+	}
 }
 
 // TestAccessibility has axe judge every page, which takes the browser several minutes.

@@ -17,6 +17,7 @@ import (
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/test/keptlog"
+	"cadastre/test/size"
 )
 
 // keepLog has the log of the world written when its test ends.
@@ -36,6 +37,11 @@ func (w *world) keepLog() {
 // outcomes counts how often a command was done and refused.
 type outcomes struct{ done, refused int }
 
+// isInSample chooses every twentieth history. It leaves out those of stories, which have tens of thousands of names.
+func isInSample(number int, h *keptlog.History) bool {
+	return number%20 == 0 && !strings.HasPrefix(h.Name, "TestStory")
+}
+
 // TestKeptLogs replays the logs that the program of each release wrote: the state hash, in which
 // the results of commands are too, is the same after every entry.
 func TestKeptLogs(t *testing.T) {
@@ -50,9 +56,12 @@ func TestKeptLogs(t *testing.T) {
 			if err != nil || len(files) == 0 {
 				t.Fatalf("no logs are kept: %v", err)
 			}
-			r := &replayer{seen: map[string]*outcomes{}}
-			for _, file := range files {
+			r, histories := &replayer{seen: map[string]*outcomes{}}, 0
+			for _, file := range size.Of(files[:1], files) {
 				err := keptlog.Each(file, func(h *keptlog.History) {
+					if histories++; testing.Short() && !isInSample(histories, h) {
+						return
+					}
 					if _, difference := r.replay(t, h); difference != "" {
 						t.Errorf("%s: %s", h.Name, difference)
 					}
@@ -61,7 +70,11 @@ func TestKeptLogs(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			checkOutcomes(t, r.seen, r.level)
+			if !testing.Short() {
+				checkOutcomes(t, r.seen, r.level)
+			} else if len(r.seen) == 0 {
+				t.Error("nothing was replayed")
+			}
 		})
 	}
 }

@@ -250,10 +250,10 @@ func (s *signer) requireValid(what string, trusted uint16) {
 	}
 }
 
-// TestKeysAreAdopted restores a backup from before a rollover, or from within it, on each later day. Resolvers keep
+// TestStoryKeysAreAdopted restores a backup from before a rollover, or from within it, on each later day. Resolvers keep
 // what the lost registry gave them. They must validate all the time: while the operator says nothing, which
 // removes no key, and after she has confirmed the parent's, which leaves only the keys that are needed.
-func TestKeysAreAdopted(t *testing.T) {
+func TestStoryKeysAreAdopted(t *testing.T) {
 	for name, c := range map[string]struct {
 		policy    string
 		role      registry.KeyRole

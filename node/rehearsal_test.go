@@ -11,9 +11,9 @@ import (
 	"cadastre/registry"
 )
 
-// TestVerifyBackup tries the backups of all releases with room for everything, for the state alone,
+// TestStoryVerifyBackup tries the backups of all releases with room for everything, for the state alone,
 // and for nothing.
-func TestVerifyBackup(t *testing.T) {
+func TestStoryVerifyBackup(t *testing.T) {
 	backups, err := filepath.Glob(filepath.Join("..", "testdata", "upgrade", "*", "registry.backup"))
 	if err != nil || len(backups) < 2 {
 		t.Fatalf("backups: %v, %v", backups, err)

@@ -43,7 +43,7 @@ exactly = ^$(1)($(call any-of,$(2)))$$
 
 .PHONY: check
 check: ## What .ci/run runs, without installing programs, and with skips allowed.
-	$(MAKE) --no-print-directory --keep-going test lint python-types tidy-check generate-check WITH_STORIES=1
+	$(MAKE) --no-print-directory --keep-going test kept-logs lint python-types tidy-check generate-check WITH_STORIES=1
 
 # stories-in lists the stories of the files $(1), without the prefix TestStory. stories-matching lists those of the files $(2) that match $(1).
 stories-in = $(shell sed -n 's/^func TestStory\([A-Za-z0-9_]*\).*/\1/p' $(1) /dev/null)
@@ -60,6 +60,14 @@ SLOWEST_FIRST := ./test/e2e ./console ./raftnode ./fsm ./test/promises ./api ./z
 .PHONY: test
 test: test-program ## Run the tests at small sizes, and say which were skipped and why. WITH_STORIES=1 adds the quick stories.
 	@$(call go-test,-short -parallel 6 -run '.' -skip '$(call leaving-stories,$(if $(WITH_STORIES),$(QUICK_STORIES)))' $(SLOWEST_FIRST))
+
+# The commit of the last release is the first in the changelog's table.
+LAST_RELEASE = $(shell sed -n 's/^| [0-9.]* | `\([0-9a-f]*\)` |.*/\1/p' CHANGELOG.md | head -n 1)
+
+.PHONY: kept-logs
+kept-logs: ## Replay all kept logs of the last release. `make test` replays a sample of each release, and `make test-full` all.
+	@test -d testdata/upgrade/'$(LAST_RELEASE)' && test -n '$(LAST_RELEASE)' || { echo 'no logs are kept of the release "$(LAST_RELEASE)"'; exit 1; }
+	@$(call go-test,-run '^TestKeptLogs$$/^$(LAST_RELEASE)$$' ./fsm)
 
 # The packages whose tests do less under -short. The library rapid does so by itself.
 SIZED_PACKAGES = $(call packages-matching,"cadastre/test/size"|"pgregory.net/rapid"|testing\.Short)

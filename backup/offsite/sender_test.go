@@ -59,7 +59,7 @@ func (d *dyingStorage) Remove(ctx context.Context, object storage.Object) error 
 }
 
 // The storage has only an expired chain. A node sends all rows, removes that chain, and sends changes.
-func TestKillAtEveryStepLeavesACopy(t *testing.T) {
+func TestStoryKillAtEveryStepLeavesACopy(t *testing.T) {
 	for _, victim := range []string{"node", "storage"} {
 		t.Run(victim, func(t *testing.T) {
 			t.Parallel()

@@ -21,8 +21,8 @@ import (
 	"time"
 
 	"cadastre/internal/devcluster"
-	"cadastre/test/devtest"
 	"cadastre/internal/pause"
+	"cadastre/test/devtest"
 )
 
 // waitTimeout is for a machine that is busy with much else.

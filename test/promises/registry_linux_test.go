@@ -19,8 +19,8 @@ import (
 
 	"cadastre/epp/eppclient"
 	"cadastre/internal/devcluster"
-	"cadastre/test/devtest"
 	"cadastre/internal/pause"
+	"cadastre/test/devtest"
 	"cadastre/test/faults"
 	"cadastre/test/nameserver"
 )
