@@ -284,7 +284,7 @@ func everyRightIsUsed(t *testing.T, attempts []attempt, cells [][]string) {
 		"lordn_decide":     true, // there too
 		"numbers_raise":    true, // in TestNumbersJump
 		"webhook_progress": true, // in the tests of outbox/webhook
-		"zone_keys_adopt":  true, // in TestKeysAreAdopted
+		"zone_keys_adopt":  true, // in TestStoryKeysAreAdopted
 		// These succeed in the tests of console/portal, with the links of mails.
 		"portal_renew": true, "billing_request": true, "billing_waive": true, "billing_release": true,
 		"portal_cancel": true, "billing_cancel": true,
