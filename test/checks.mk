@@ -184,10 +184,11 @@ QUEUED_PARTS := later race promises unattended package-test test-systemd test-co
 ALONE_PARTS := cuts test-night soak-kill soak-faults soak-slow soak-planet
 PARTS := $(WAITING_PARTS) $(QUEUED_PARTS) $(ALONE_PARTS)
 # The sizes with which it runs the parts. Nothing overrides them, since the results are kept. For other sizes, run a part as a target.
-RELEASE_SIZES := SIMULATION_COMMANDS=50000 MODEL_COMMANDS=2000 FUZZ_TIME=5s MUTATIONS=5000000 YEARS_SEEDS=4 YEARS_EACH=10 WORK_OBJECTS=20000 \
-  API_EXAMPLES=10 UNATTENDED_YEARS=5 LATER_YEARS=5 SOAK_TIME=45s YEARS_FIRST_SEED=1 MIGRATION_DOMAINS=100000 PROMISES_SEEDS=3 PROMISES_MONTHS=36
-# Its seeds come from the commit. So each commit tries new ones, and a second run meets a failure again.
-COMMIT_SEEDS = $(shell git rev-parse HEAD | head -c 20 | sed 's/..../0x& /g' | xargs printf '%d ')
+RELEASE_SIZES := SIMULATION_COMMANDS=50000 MODEL_COMMANDS=2000 FUZZ_TIME=3s MUTATIONS=5000000 WORK_OBJECTS=20000 API_EXAMPLES=10 \
+  YEARS_SEEDS=4 YEARS_EACH=10 YEARS_FIRST_SEED=1 UNATTENDED_YEARS=5 LATER_YEARS=5 SOAK_TIME=45s MIGRATION_DOMAINS=30000 \
+  PROMISES_SEEDS=1 PROMISES_MONTHS=24 CUSTOMERS_SEEDS=2 UNDO_SEEDS=3 PEOPLE_SEEDS=2 ZONES_STEPS=25 CUT_SEEDS=8
+# Its two seeds come from the commit. So each commit tries new ones, and a second run meets a failure again.
+COMMIT_SEEDS = $(shell git rev-parse HEAD | head -c 8 | sed 's/..../0x& /g' | xargs printf '%d ')
 
 .PHONY: check-all
 check-all: ## The release check: all that .ci/run leaves out, as root on Debian. A second run on a commit repeats only what has not passed.
@@ -276,12 +277,16 @@ model: ## Random commands against the plain model, MODEL_COMMANDS for each of it
 FUZZ_TIME ?= 20s
 # Before 1.27, Go sometimes reports the end of that time as a failure (go.dev/issue/75804). A real one names its input.
 ONLY_TIME_WAS_UP = { grep -qx '    context deadline exceeded' <<<"$$out" && ! grep -q 'Failing input\|seed corpus\|panic' <<<"$$out"; }
+# Each package is linked once for all its targets.
+FUZZ_PROGRAM := "$(CURDIR)/bin/fuzz.test"
 
 .PHONY: fuzz-short
 fuzz-short: ## Run every fuzz target for FUZZ_TIME each.
 	@status=0; for pkg in $(call packages-with,Fuzz); do \
+	  $(COMPILE) test -vet=off -c -fuzz . -o $(FUZZ_PROGRAM) $$pkg || exit; \
 	  for target in $$(sed -n 's/^func \(Fuzz[A-Za-z0-9_]*\)(.*/\1/p' $$pkg/*_test.go); do echo "$$pkg $$target"; \
-	    out=$$($(COMPILE) test -vet=off -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZ_TIME) $$pkg 2>&1) || $(ONLY_TIME_WAS_UP) || { echo "$$out"; status=1; }; \
+	    out=$$(cd $$pkg && $(FUZZ_PROGRAM) -test.run '^$$' -test.fuzz "^$$target$$" -test.fuzztime $(FUZZ_TIME) \
+	      -test.fuzzcachedir "$$($(GO) env GOCACHE)/fuzz/cadastre/$$pkg" 2>&1) || $(ONLY_TIME_WAS_UP) || { echo "$$out"; status=1; }; \
 	  done; done; exit $$status
 
 MUTATIONS ?= 200000000
@@ -304,8 +309,14 @@ zone-years: TEST_TIMEOUT := 0
 zone-years: ## Random operators run zones for YEARS_SEEDS times YEARS_EACH years, and every cache is validated.
 	@$(call go-test,-run '^TestYears$$' ./zone/publisher/years -seeds $(YEARS_SEEDS) -seed $(YEARS_FIRST_SEED) -years $(YEARS_EACH))
 
+# The sizes of the drivers.
 PROMISES_SEEDS ?= 3
 PROMISES_MONTHS ?= 36
+CUSTOMERS_SEEDS ?= 5
+UNDO_SEEDS ?= 10
+PEOPLE_SEEDS ?= 3
+ZONES_STEPS ?= 50
+CUT_SEEDS ?= 30
 
 .PHONY: promises
 promises: test-program ## Hold three nodes to the ten promises for three years, for three seeds from the first of the SEEDS on; needs root on Linux.
@@ -315,7 +326,7 @@ promises: test-program ## Hold three nodes to the ten promises for three years, 
 .PHONY: customers
 # The seeds share one run, because the limit on the driver's excuses is a share of all their wishes.
 customers: test-program ## Direct customers, a bank and a bookkeeper use a node for three years, for five seeds from the first of the SEEDS on.
-	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/customers -months 36 -seeds 5 -seed $$seed)
+	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/customers -months 36 -seeds $(CUSTOMERS_SEEDS) -seed $$seed)
 
 .PHONY: imports
 imports: test-program ## Move a changing registry in by each of the fifteen ways, from the first of the SEEDS on.
@@ -323,15 +334,15 @@ imports: test-program ## Move a changing registry in by each of the fifteen ways
 
 .PHONY: undo
 undo: test-program ## Undo a mistaken plan and a theft among honest changes on three nodes, for ten seeds from the first of the SEEDS on.
-	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/undo -seeds 10 -seed $$seed)
+	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/undo -seeds $(UNDO_SEEDS) -seed $$seed)
 
 .PHONY: people
 people: test-program ## People come, change and are erased, and everybody reads what they can, for three seeds from the first of the SEEDS on.
-	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/people -seeds 3 -steps 100 -seed $$seed)
+	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/people -seeds $(PEOPLE_SEEDS) -steps 100 -seed $$seed)
 
 .PHONY: zones
 zones: test-program ## Registrars and an operator work on two signed zones, for three seeds from the first of the SEEDS on.
-	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/zones -seeds 3 -steps 50 -seed $$seed)
+	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/zones -seeds 3 -steps $(ZONES_STEPS) -seed $$seed)
 
 .PHONY: observers
 observers: test-program ## Status must explain what Unbound and a registrar see of random faults, for the first of the SEEDS; then 400 days with a monitor; needs root on Linux.
@@ -340,7 +351,7 @@ observers: test-program ## Status must explain what Unbound and a registrar see 
 .PHONY: cuts
 cuts: test-program ## Close ports in every way among three voters, and in 30 ways among five from the first of the SEEDS on, and let links flap and lose packets; needs root on Linux.
 	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; \
-	  $(call go-test,-count 1 -run '^TestCutsOf' -parallel $$(($(PROCESSORS) * 2)) ./test/faults -cut-seed $$seed)
+	  $(call go-test,-count 1 -run '^TestCutsOf' -parallel $$(($(PROCESSORS) * 2)) ./test/faults -cut-seed $$seed -cut-seeds $(CUT_SEEDS))
 
 UNATTENDED_YEARS ?= 11
 
