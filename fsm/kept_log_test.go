@@ -2,6 +2,7 @@ package fsm_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -17,7 +18,6 @@ import (
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/test/keptlog"
-	"cadastre/test/size"
 )
 
 // keepLog has the log of the world written when its test ends.
@@ -42,8 +42,24 @@ func isInSample(number int, h *keptlog.History) bool {
 	return number%20 == 0 && !strings.HasPrefix(h.Name, "TestStory")
 }
 
+// readLevelOf returns the feature level of the release whose data is in the directory.
+func readLevelOf(t *testing.T, release string) uint32 {
+	text, err := os.ReadFile(filepath.Join(release, "manifest.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var manifest struct {
+		Level uint32 `json:"feature_level"`
+	}
+	if err := json.Unmarshal(text, &manifest); err != nil || manifest.Level == 0 {
+		t.Fatalf("the manifest of %s has no feature level: %v", release, err)
+	}
+	return manifest.Level
+}
+
 // TestKeptLogs replays the logs that the program of each release wrote: the state hash, in which
-// the results of commands are too, is the same after every entry.
+// the results of commands are too, is the same after every entry. At its full size it replays all
+// of the last release, and a sample of the others. TestStoryStatesOfReleases compares the hashes of all.
 func TestKeptLogs(t *testing.T) {
 	releases, err := filepath.Glob(filepath.Join("..", "testdata", "upgrade", "*"))
 	if err != nil || len(releases) == 0 {
@@ -57,9 +73,13 @@ func TestKeptLogs(t *testing.T) {
 				t.Fatalf("no logs are kept: %v", err)
 			}
 			r, histories := &replayer{seen: map[string]*outcomes{}}, 0
-			for _, file := range size.Of(files[:1], files) {
+			isWhole := !testing.Short() && readLevelOf(t, release) >= registry.PreviousReleaseLevel
+			if !isWhole {
+				files = files[:1]
+			}
+			for _, file := range files {
 				err := keptlog.Each(file, func(h *keptlog.History) {
-					if histories++; testing.Short() && !isInSample(histories, h) {
+					if histories++; !isWhole && !isInSample(histories, h) {
 						return
 					}
 					if _, difference := r.replay(t, h); difference != "" {
@@ -70,7 +90,7 @@ func TestKeptLogs(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if !testing.Short() {
+			if isWhole {
 				checkOutcomes(t, r.seen, r.level)
 			} else if len(r.seen) == 0 {
 				t.Error("nothing was replayed")

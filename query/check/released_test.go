@@ -11,7 +11,7 @@ import (
 	"cadastre/test/logtest"
 )
 
-// TestStoryStatesOfReleases replays the histories that the released programs wrote. Whatever is
+// TestStoryStatesOfReleases replays the histories that the released programs wrote, to the same state hashes. Whatever is
 // wrong at their end is repairable, and nothing is after the feature level was raised. The
 // histories publish made-up records, so zones are left out.
 func TestStoryStatesOfReleases(t *testing.T) {

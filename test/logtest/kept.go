@@ -1,6 +1,7 @@
 package logtest
 
 import (
+	"bytes"
 	"testing"
 
 	"cadastre/fsm"
@@ -42,12 +43,17 @@ func (r *Registry) record(e fsm.Entry) {
 	})
 }
 
-// Replay returns the registry at the end of a kept history, and does not record it again. The caller
-// closes its store, since one test replays thousands.
+// Replay returns the registry at the end of a kept history, and does not record it again. It fails the test
+// unless each entry gives the kept state hash. The caller closes its store, since one test replays thousands.
 func Replay(t testing.TB, h *keptlog.History) *Registry {
 	r := open(t, store.InMemory)
 	for _, e := range h.Entries {
 		r.machine.Apply([]fsm.Entry{{Index: e.Index, Term: 1, Data: e.Data}})
+		var hash []byte
+		r.View(func(tx *store.ReadTx) { hash = tx.StateHash() })
+		if !bytes.Equal(hash[:keptlog.HashBytes], e.Hash) {
+			t.Fatalf("%s: another state after entry %d than the release had", h.Name, e.Index)
+		}
 	}
 	r.View(func(tx *store.ReadTx) { r.Now = tx.LeaderNow() })
 	return r
