@@ -65,7 +65,7 @@ test: test-program ## Run the tests at small sizes, and say which were skipped a
 LAST_RELEASE = $(shell sed -n 's/^| [0-9.]* | `\([0-9a-f]*\)` |.*/\1/p' CHANGELOG.md | head -n 1)
 
 .PHONY: kept-logs
-kept-logs: ## Replay all kept logs of the last release. `make test` replays a sample of each release, and `make test-full` all.
+kept-logs: ## Replay all kept logs of the last release. `make test` replays a sample of each release, and the story StatesOfReleases all.
 	@test -d testdata/upgrade/'$(LAST_RELEASE)' && test -n '$(LAST_RELEASE)' || { echo 'no logs are kept of the release "$(LAST_RELEASE)"'; exit 1; }
 	@$(call go-test,-run '^TestKeptLogs$$/^$(LAST_RELEASE)$$' ./fsm)
 
@@ -130,6 +130,9 @@ python-types: ## Check the types of the Python programs that tests run (needs Py
 LINTER_VERSION := 2.15.0
 LINTER = $(or $(shell $(GO) env GOBIN),$(shell $(GO) env GOPATH)/bin)/golangci-lint
 
+# Most of its code belongs to linters that are not enabled, and compiles faster without optimisation.
+LINTER_BUILD_FLAGS := -gcflags='github.com/...=-dwarf=false -N -l'
+
 # It finds functions that no program reaches.
 DEADCODE_VERSION := 0.53.0
 DEADCODE = $(dir $(LINTER))deadcode
@@ -138,7 +141,7 @@ DEADCODE = $(dir $(LINTER))deadcode
 linter: ## Install the linters unless they are there; some minutes, once on a machine.
 	@case "$$($(LINTER) version 2>/dev/null)" in \
 	*"version $(LINTER_VERSION) built with $$($(GO) env GOVERSION) "*) ;; \
-	*) echo "installing golangci-lint $(LINTER_VERSION)"; $(COMPILE) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v$(LINTER_VERSION) ;; \
+	*) echo "installing golangci-lint $(LINTER_VERSION)"; $(COMPILE) install $(LINTER_BUILD_FLAGS) github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v$(LINTER_VERSION) ;; \
 	esac
 	@case "$$($(GO) version -m $(DEADCODE) 2>/dev/null)" in \
 	*": $$($(GO) env GOVERSION)"[[:space:]]*"golang.org/x/tools	v$(DEADCODE_VERSION)	"*) ;; \
@@ -204,9 +207,17 @@ UNKNOWN_PARTS = $(filter-out $(WAITING_PARTS) $(QUEUED_PARTS) $(ALONE_PARTS),$(P
 .PHONY: prepare-check-all
 prepare-check-all: build test-program
 	.ci/install all
-	$(MAKE) --no-print-directory api-tools ubl-rules package-tools $(DEBIAN_ROOT)
+	$(MAKE) --no-print-directory api-tools ubl-rules package-tools $(DEBIAN_ROOT) compile-others
+
+# Several parts build the last release, or the program with a shifted clock. At the same time each would compile all of it, so this fills the cache.
+.PHONY: compile-others
+compile-others: later-environment
+	. $(LATER_DIR)/environment && $(COMPILE) list -buildvcs=false -export ./cmd/cadastre >/dev/null
+	set -e -o pipefail; dir=$$(mktemp -d); trap 'rm -r $$dir' EXIT; git archive $(LAST_RELEASE) | tar -x -C $$dir; \
+	  $(COMPILE) -C $$dir list -export ./cmd/cadastre >/dev/null
 
 # The release check names a file in PASSED_STORIES. The targets that run all stories add each that passes, and skip those that it has.
+PASSED_STORIES :=
 test-today test-ahead: REPORT += $(if $(PASSED_STORIES),-passed '$(PASSED_STORIES)')
 # Packages that look for goroutines after their last test repeat all, since a story may have passed and left one behind.
 REPEATED_STORIES = $(call stories-in,$(addsuffix /*_test.go,$(call packages-matching,goleak\.VerifyTestMain|clustertest\.Main)))
@@ -378,10 +389,15 @@ COMPILING_TESTS := $(addprefix Story,BuildsWithoutCgo LiveThroughAYear Promises 
 # and those that wait for minutes, and would hold up the others. All are whole names without the prefix Test.
 WAITING_TESTS := StoryOutage
 TODAYS_TESTS = $(OTHER_CLOCK_TESTS) $(FILE_DATE_TESTS) $(COMPILING_TESTS) $(WAITING_TESTS)
+# The tests of these packages run with both clocks. Only on today's date can BIND's verifier judge their zones too.
+TODAYS_PACKAGES := ./zone/publisher
+
+.PHONY: later-environment
+later-environment:
+	@rm -rf $(LATER_DIR) && mkdir -p $(LATER_DIR) && $(GO) run ./test/wallclock/overlay $(LATER_DIR) >$(LATER_DIR)/environment
 
 .PHONY: later
-later: api-tools ubl-rules ## Run the tests and stories at their full sizes, with the wall clock ahead by each of the LATER_YEARS; on Linux.
-	@rm -rf $(LATER_DIR) && mkdir -p $(LATER_DIR) && $(GO) run ./test/wallclock/overlay $(LATER_DIR) >$(LATER_DIR)/environment
+later: later-environment api-tools ubl-rules ## Run the tests and stories at their full sizes, with the wall clock ahead by each of the LATER_YEARS; on Linux.
 	@. $(LATER_DIR)/environment || exit; status=0; for years in $(LATER_YEARS); do days=$$((years * 365)); echo "$$days days ahead"; \
 	  GOFLAGS="$$GOFLAGS -ldflags=-X=time.daysAhead=$$days" CADASTRE_TEST_DAYS_AHEAD=$$days \
 	    $(MAKE) --no-print-directory test-ahead TEST_PROGRAM=$(LATER_DIR)/cadastre || status=1; \
@@ -395,6 +411,7 @@ test-ahead: test-program
 test-today: test-program api-tools ## Run at their full sizes the tests and stories that `make later` leaves out.
 	@$(call go-test,-parallel 3 -run '$(call exactly,Test,$(TODAYS_TESTS))' -skip '^$$$(SKIP_PASSED)' \
 	  $(call packages-with,Test($(call any-of,$(TODAYS_TESTS)))\b))
+	@$(call go-test,-run '.' -skip '$(call leaving-stories)' $(TODAYS_PACKAGES))
 
 WORK_OBJECTS ?= 100000
 

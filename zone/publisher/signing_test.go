@@ -149,7 +149,8 @@ func (n *signingNode) validateRecords(t *testing.T, rrs []dns.RR) {
 	}
 	at := cmp.Or(n.at, time.Now()).UTC().Format("20060102150405")
 	commands := [][]string{append(verify, "-o", "example.", file), {"ldns-verify-zone", "-V1", "-t", at, file}}
-	if !n.at.IsZero() { // which only one of them can be told
+	isClockAhead := os.Getenv("CADASTRE_TEST_DAYS_AHEAD") != ""
+	if !n.at.IsZero() || isClockAhead { // only one of them can be told another time
 		commands = commands[1:]
 	}
 	for _, command := range size.Of(commands[len(commands)-1:], commands) {
