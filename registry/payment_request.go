@@ -1,17 +1,19 @@
 package registry
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
 )
 
 // The kinds of notices to direct customers. Their subject is the reference of a request, or the
-// number of an invoice.
+// number of an invoice. That of NoticeChoice is a currency.
 const (
 	NoticePayment = "payment"
 	NoticeCredit  = "credit"
 	NoticeReceipt = "receipt"
+	NoticeChoice  = "choice"
 )
 
 // RequestReferenceLength is the length of a payment request's reference. No registrar's id can be
@@ -101,8 +103,7 @@ type PaymentItem struct {
 	MissedAt time.Time
 	// WaivedMinor is what staff have taken off its price.
 	WaivedMinor int64
-	// IsReleased is set once staff have let the name leave redemption although the books are not
-	// complete.
+	// IsReleased is set once staff have ended the name's wait for the books, or for its holder's choice.
 	IsReleased bool
 	// RefusedAt is when the rules first refused a restore or a renewal that was paid.
 	RefusedAt time.Time
@@ -110,6 +111,21 @@ type PaymentItem struct {
 	// was open. It is 0 if that is not known.
 	LeastAskedMinor int64
 	Withdrawal      Withdrawal
+	// ChoiceAwaitedAt is set while the customer's money would pay for the name, but nobody has said
+	// that the money is for this name. It is when that began.
+	ChoiceAwaitedAt time.Time
+	// LastCallAt is when the customer was told that credit will soon stop keeping the deleted name.
+	LastCallAt time.Time
+}
+
+// HeldSince returns since when the item's name waits for staff, or zero. It waits once it has outlasted its
+// deadline, once its paid order is refused, and while it is deleted and awaits a choice.
+func (i *PaymentItem) HeldSince() time.Time {
+	since := cmp.Or(i.LastDay, i.RefusedAt)
+	if i.Operation == OperationRestore {
+		return cmp.Or(since, i.ChoiceAwaitedAt)
+	}
+	return since
 }
 
 // AwaitsInvoice reports whether the item is sold, and on no invoice yet.

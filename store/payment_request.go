@@ -29,8 +29,7 @@ const (
 	RequestsWithMoney RequestList = "m"
 	// RequestsToInvoice have sales that are on no invoice yet.
 	RequestsToInvoice RequestList = "i"
-	// HeldRequests have a name that has outlasted its deadline or whose paid order was refused.
-	// They are ordered by the deadline or the time of the refusal.
+	// HeldRequests have a name that waits for staff. They are ordered by PaymentItem.HeldSince.
 	HeldRequests RequestList = "w"
 	// RequestsToCheck has all requests, ordered by CheckAt.
 	RequestsToCheck RequestList = "t"
@@ -88,7 +87,7 @@ func paymentRequestKeys(p *registry.PaymentRequest) (keys []key) {
 			if first.IsZero() || item.ExpiresAt.Before(first) {
 				first = item.ExpiresAt
 			}
-			held = cmp.Or(held, item.LastDay, item.RefusedAt)
+			held = cmp.Or(held, item.HeldSince())
 		}
 	}
 	add(true, RequestsToCheck, p.CheckAt.UnixMilli())
@@ -264,6 +263,8 @@ func paymentItemFields(f *fields, i *registry.PaymentItem) {
 	f.time(24, &i.RefusedAt)
 	f.signed(35, &i.LeastAskedMinor)
 	text(f, 36, &i.Withdrawal)
+	f.time(37, &i.ChoiceAwaitedAt)
+	f.time(38, &i.LastCallAt)
 }
 
 func policyDirectFields(f *fields, p *registry.TLDPolicy) {

@@ -16,16 +16,21 @@ type Choice struct {
 	// Needed is what the quoted names and debts need.
 	Needed money.Amount
 	// MayPayTwice is set if the payer may have counted something that Needed does not: a quoted name that needs no
-	// more money, the full price in spite of credit, or a debt, which every open request shows.
+	// more money, the full price in spite of credit, or a debt, which every open request shows. It matters
+	// only in logs of level 12.
 	MayPayTwice bool
 	// Others are the customer's other requests that ask for money, the oldest first. There are none if the
-	// payment has no surplus, or repeats the payment of a finished request.
+	// payment has no surplus.
 	Others []OtherRequest
+	// Named are the requests of other customers for the names in the text of a payment with a surplus.
+	Named []OtherRequest
 }
 
 // OtherRequest is an open request that a payment does not quote.
 type OtherRequest struct {
 	Reference string
+	// Name is set for another customer's request. The payment can then be only for this name.
+	Name registry.DomainName
 	// Due is what the request asks of money that the bank had on the payment's day.
 	Due money.Amount
 	// IsAlternative is set if the request shares a name with a quoted one, so that nobody pays both.
@@ -36,33 +41,34 @@ type OtherRequest struct {
 	IsLater bool
 }
 
-// PaidBy returns the other requests if a payment of the amount is exactly for all of them, and otherwise nil.
-// A customer may have given up their deleted names, so the sum without the restores counts too. All restores have one
-// price, so money that may be paid twice pays none of them. A sum with a request that the payer did not have is chance.
+// PaidBy returns the other requests if a payment of the amount is exactly for all of them, and otherwise nil. Restores
+// are no part of that sum, since a customer may have given up the deleted names.
 //
-// For example, a restore for 72.60 is paid, and the customer pays it again together with an order for 12.10. That
-// is also the sum of the order and of the restore of another name, which nobody has asked for.
+// For example, a customer pays 36.30 for three years of one name. That is also the sum of its request for 12.10 and
+// of a restore for 24.20, which nobody has asked for.
 func (c Choice) PaidBy(tx *store.ReadTx, amount money.Amount) []OtherRequest {
-	sumPaysAll := tx.FeatureLevel() >= registry.LevelSumPaysAll
-	isExact := func(others []OtherRequest) bool {
-		sum := c.Needed
-		for _, other := range others {
-			if other.IsLater && sumPaysAll {
-				return false
-			}
-			sum = sum.Plus(other.Due)
-		}
-		return sum == amount
-	}
 	all := slices.DeleteFunc(slices.Clone(c.Others), func(other OtherRequest) bool { return other.IsAlternative })
-	if sumPaysAll && !c.MayPayTwice && isExact(all) {
+	if c.paysRestoresAtLevel12(tx, all, amount) {
 		return all
 	}
 	withoutRestores := slices.DeleteFunc(all, func(other OtherRequest) bool { return other.IsRestore })
-	if isExact(withoutRestores) {
+	if c.isSumWith(tx, withoutRestores, amount) {
 		return withoutRestores
 	}
 	return nil
+}
+
+// isSumWith reports whether an amount is what the quoted names and the other requests need together. A sum with a
+// request that the payer did not have yet is chance, and does not count.
+func (c Choice) isSumWith(tx *store.ReadTx, others []OtherRequest, amount money.Amount) bool {
+	sum := c.Needed
+	for _, other := range others {
+		if other.IsLater && tx.FeatureLevel() >= registry.LevelSumPaysAll {
+			return false
+		}
+		sum = sum.Plus(other.Due)
+	}
+	return sum == amount
 }
 
 // noteQuotes remembers the requests that a new payment of the file quotes.
@@ -83,15 +89,18 @@ func (im *bankImport) divideSurplus(p *store.BankPayment) store.BankDoubt {
 	}
 	choice := im.customers.ChoiceFor(im.tx, p)
 	surplus := p.Amount.Minus(choice.Needed)
-	choice.Others = slices.DeleteFunc(choice.Others, func(other OtherRequest) bool { return im.isQuoted[other.Reference] })
-	if !slices.ContainsFunc(choice.Others, func(other OtherRequest) bool { return !surplus.Less(other.Due) }) {
+	isPaidInFile := func(other OtherRequest) bool { return im.isQuoted[other.Reference] }
+	isCovered := func(other OtherRequest) bool { return !surplus.Less(other.Due) }
+	choice.Others = slices.DeleteFunc(choice.Others, isPaidInFile)
+	mayBeForOthers := slices.ContainsFunc(choice.Named, isCovered)
+	if !mayBeForOthers && !slices.ContainsFunc(choice.Others, isCovered) {
 		return ""
 	}
 	if choice.Needed.IsPositive() {
 		p.Shares = []store.BankShare{{PaidFor: p.PaidFor(), Amount: choice.Needed}}
 	}
 	paid := choice.PaidBy(im.tx, p.Amount)
-	if len(paid) == 0 || len(paid) >= maxShares {
+	if mayBeForOthers || len(paid) == 0 || len(paid) >= maxShares {
 		return store.DoubtSurplus
 	}
 	for _, other := range paid {

@@ -32,7 +32,7 @@ func (r *Context) QueueNotice(n *registry.Notice, at time.Time) {
 // that shows the contact's current data.
 func (r *Context) eventOf(n *registry.Notice) *registry.NoticeEvent {
 	kind, id := n.Recipient.Parts()
-	if n.Kind == registry.NoticePayment || n.Kind == registry.NoticeCredit || n.Kind == registry.NoticeReceipt {
+	if n.Kind == registry.NoticePayment || n.Kind == registry.NoticeCredit || n.Kind == registry.NoticeReceipt || n.Kind == registry.NoticeChoice {
 		return nil // these warn of no change, and the contact may be as new as the notice
 	}
 	isOfPresent := n.Kind == registry.NoticeVerification || n.Kind == registry.NoticeLogin || n.Kind == registry.NoticeDetails

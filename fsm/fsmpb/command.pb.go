@@ -6125,7 +6125,9 @@ type BillingRequest struct {
 	// 0 stands for the shortest period.
 	Years uint32 `protobuf:"varint,2,opt,name=years,proto3" json:"years,omitempty"`
 	// With this contact of the house registrar, the names are free ones that are to be registered for it.
-	Registrant    string `protobuf:"bytes,3,opt,name=registrant,proto3" json:"registrant,omitempty"`
+	Registrant string `protobuf:"bytes,3,opt,name=registrant,proto3" json:"registrant,omitempty"`
+	// The names that were offered beside these, and not chosen. The registrant's unpaid orders for them end.
+	LeftOut       []string `protobuf:"bytes,4,rep,name=left_out,json=leftOut,proto3" json:"left_out,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6179,6 +6181,13 @@ func (x *BillingRequest) GetRegistrant() string {
 		return x.Registrant
 	}
 	return ""
+}
+
+func (x *BillingRequest) GetLeftOut() []string {
+	if x != nil {
+		return x.LeftOut
+	}
+	return nil
 }
 
 // CustomerJoin makes two direct customers one.
@@ -26815,13 +26824,14 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x0fpayment_request\x18\x01 \x01(\tR\x0epaymentRequest\x12!\n" +
 	"\famount_minor\x18\x02 \x01(\x03R\vamountMinor\"&\n" +
 	"\x0eBillingRelease\x12\x14\n" +
-	"\x05names\x18\x01 \x03(\tR\x05names\"\\\n" +
+	"\x05names\x18\x01 \x03(\tR\x05names\"w\n" +
 	"\x0eBillingRequest\x12\x14\n" +
 	"\x05names\x18\x01 \x03(\tR\x05names\x12\x14\n" +
 	"\x05years\x18\x02 \x01(\rR\x05years\x12\x1e\n" +
 	"\n" +
 	"registrant\x18\x03 \x01(\tR\n" +
-	"registrant\"6\n" +
+	"registrant\x12\x19\n" +
+	"\bleft_out\x18\x04 \x03(\tR\aleftOut\"6\n" +
 	"\fCustomerJoin\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x12\n" +
 	"\x04into\x18\x02 \x01(\x04R\x04into\"~\n" +

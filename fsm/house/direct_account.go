@@ -175,7 +175,7 @@ func markWanted(
 		if !isOpenSum || isPastLapse(old, ctx.Now()) {
 			reopenOrder(ctx, old, payment)
 		}
-		eachPresentItem(ctx, old, bankDay, collect)
+		eachPresentItem(ctx, cmp.Or(findLaterOrder(ctx.Read(), old, amount), old), bankDay, collect)
 	}
 
 	var price, asked money.Amount
@@ -200,6 +200,9 @@ func markWanted(
 		if isInFull {
 			item.Want = registry.WantPaid
 		}
+	}
+	if !isInFull && ctx.Has(registry.LevelHolderChooses) {
+		noteChoiceOfPayment(ctx, wanted, ctx.Tx().MoneyOf(paid).Credit.Plus(amount), bankDay)
 	}
 	for _, p := range requests {
 		p.HasNewPayment = true

@@ -57,6 +57,7 @@ func offer(ctx *core.Context, d *registry.Domain, items []registry.PaymentItem) 
 	p, _ := requestFor(ctx, d, items)
 	p.EndsAt = time.Time{}
 	p.CheckAt = cmp.Or(p.CheckAt, ctx.Now().Add(requestCheckInterval))
+	carryChoiceOver(ctx, p)
 	ctx.AddWork(reminderWork + len(p.Items))
 	noteAsked(ctx, p, StandingOf(ctx.Read(), p).Due)
 	ctx.Tx().PutPaymentRequest(p)
@@ -312,14 +313,18 @@ func scheduleCheck(ctx *core.Context, p *registry.PaymentRequest, isHeldUp bool)
 // customerNotice describes a mail to the customer of a request.
 type customerNotice struct {
 	kind string
-	// subject is the reference of the request, or the number of an invoice or a credit note.
+	// subject is the reference of the request, the number of an invoice or a credit note, or the currency of a choice.
 	subject string
 	// occasion tells apart the notices about one subject. Each is queued only once.
 	occasion string
 }
 
-// tellToPay mails the customer what a request asks for.
+// tellToPay mails the customer what a request asks for. That may be a choice, instead of money.
 func tellToPay(ctx *core.Context, p *registry.PaymentRequest, occasion string) {
+	if IsKeptForChoice(p) {
+		tellToChoose(ctx, p, occasion)
+		return
+	}
 	tellCustomer(ctx, p, customerNotice{kind: registry.NoticePayment, subject: p.Reference, occasion: occasion})
 }
 

@@ -29,7 +29,7 @@ func bankDayOf(tx *store.ReadTx, payment *store.LedgerRow) time.Time {
 }
 
 // repriceTimely lowers the price of each restore in an account to the price of the missed renewal, if timely
-// money covers that renewal. It changes the lines and returns the changed lines, but writes nothing.
+// money covers that renewal and somebody has asked for the name. It changes the lines and returns the changed lines, but writes nothing.
 //
 // For example, staff book a payment of 12.10 on 20 February. If the bank had the payment on 30 January, the name
 // is restored for 12.10. If the bank had it on 31 January, the restore still costs 75.50, of which 63.40 are due.
@@ -52,6 +52,9 @@ func repriceTimely(tx *store.ReadTx, s *spending) (repriced []*line) {
 	}
 	slices.SortStableFunc(restores, func(a, b *line) int { return cmp.Compare(claims[b], claims[a]) })
 	for _, l := range restores {
+		if s.holderChooses && !isRestoreAskedFor(tx, l) {
+			continue
+		}
 		d, _ := tx.Domain(l.Name) // a line's name exists, since the line is for sale
 		missedAt := core.MissedDeadline(tx, d)
 		if missedAt.IsZero() || isBarredAtLevel9(tx, d) {
@@ -155,7 +158,7 @@ func missedRenewals(tx *store.ReadTx, restore *line) (items []*registry.PaymentI
 func (s *spending) keptForOthers(l *line) (kept money.Amount) {
 	isCounted := map[registry.DomainName]bool{l.Name: true}
 	for _, other := range s.lines {
-		isWantedMore := other.isWanted(registry.WantQuoted) && other.Want > l.Want
+		isWantedMore := other.isWanted(registry.WantQuoted) && other.Want > l.Want && !awaitsChoice(other.PaymentItem)
 		comesFirst := other.isWanted(registry.WantPaid) || isWantedMore
 		if comesFirst && !isCounted[other.Name] {
 			kept = kept.Plus(other.price())

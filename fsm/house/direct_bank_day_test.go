@@ -73,8 +73,8 @@ func TestTimelyPaymentCountsAfterAYearWithoutStatements(t *testing.T) {
 }
 
 func TestExactPaymentIsForTheNamesThatItsRequestStillHad(t *testing.T) {
-	// Before the deletion, 12.10 are a part of 24.20, and save the name that is in more danger.
-	for day, renewed := range map[string]string{"2027-01-29": "one", "2027-01-30": "two", "2027-01-31": "two"} {
+	// Before the deletion, 12.10 are a part of 24.20, and do not say which name they are for.
+	for day, two := range map[string]string{"2027-01-29": "2027", "2027-01-30": "2028", "2027-01-31": "2028"} {
 		s := newShop(t, "one")
 		s.goTo("2026-01-15")
 		s.Do("house", "domain_create", `"name": "two.example", "roid": "D", "registrant": "jane", "fee": {"amount_minor": 9999}`)
@@ -84,7 +84,12 @@ func TestExactPaymentIsForTheNamesThatItsRequestStillHad(t *testing.T) {
 		s.goTo("2027-01-30", "2027-01-31")
 		s.wantRequest(request, "unpaid due 12.10 left 0.00")
 		s.paidOn(day, 1210, request)
-		s.wantName(renewed, "2028")
+		s.wantName("one", "deleted")
+		s.wantName("two", two)
+		if two == "2027" {
+			s.asks("one")
+			s.wantName("one", "2028")
+		}
 		s.wantMoney(request, "0.00 0.00")
 	}
 }
@@ -162,7 +167,8 @@ func TestMoneyThatWasTakenBackCountsOnceAtLevel11(t *testing.T) {
 
 func TestTimelyMoneyCountsOnce(t *testing.T) {
 	s, request := deletedShop(t, "one", "two")
-	s.imports(arrived("2027-01-20", 1210, s.requestFor("one")), arrived("2027-02-10", 1210, request))
+	s.imports(arrived("2027-01-20", 1210, request), arrived("2027-02-10", 1210, request))
+	s.orders(`"names": ["one.example", "two.example"]`)
 	s.wantMoney(request, "12.10 0.00")
 }
 
@@ -170,6 +176,7 @@ func TestFeeThatWasPaidLateLeavesAnotherNameItsTimelyMoney(t *testing.T) {
 	s, old := deletedShop(t, "one", "two", "three")
 	both := s.Do("operator", "billing_request", `"names": ["one.example", "two.example"]`).GetPaymentRequest()
 	s.paidOn("2027-01-20", 1210, both)
+	s.orders(`"names": ["one.example", "two.example"]`) // she wants both, whichever the 12.10 buy
 	s.wantName("one", "2028")
 	s.paidOn("2027-02-20", 7550, both)
 	s.wantName("two", "2028")

@@ -32,7 +32,7 @@ const (
 
 // keepBilledName is called before time deletes a name or ends its redemption period. It returns a function that
 // keeps the name for now, or nil if the name is to go. A billed name goes only if its holder was asked in time,
-// the holder's account does not cover it, and the books either show this or have had their time.
+// the holder's money does not cover it, and the books show this. Money and books keep it only for a limited time.
 //
 // For example, the last day to pay 12.10 is 30 January 2027, and the imported statements reach only to 11 January.
 // The name is kept from day to day, and is deleted on 13 February at the latest. If staff book on 12 February a
@@ -55,7 +55,8 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 	}
 	tomorrow := ctx.Now().Add(core.Day)
 	s := spend(tx, open)
-	if s.affordable(d.Name) != nil || !ctx.Has(registry.LevelLapsesTogether) { // other requests can only take money away
+	mayHaveMoney := s.findPaid(d.Name) != nil || s.couldBuyName(tx, d.Name) // other requests can only take money away
+	if mayHaveMoney || !ctx.Has(registry.LevelLapsesTogether) {
 		s = spendingFor(tx, open...)
 	}
 	ctx.AddWork(len(s.lines) / reminderWork)
@@ -67,7 +68,7 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 		}
 	}
 
-	paid := s.affordable(d.Name)
+	paid := s.findPaid(d.Name)
 	p := cmp.Or(firstStanding(open), open[0])
 	item := itemFor(p, d.Name)
 	lastDay := cmp.Or(item.LastDay, Deadline(d))
@@ -94,7 +95,7 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 	case warnedUntil(p, item).After(ctx.Now()):
 		return func() {
 			warning := delay{until: p.AskedAt.Add(warningTime)}
-			if waitOf(tx, p, d, lastDay, paid).IsCovered { // a new last day needs new statements, but this payment is the same
+			if s.waitOf(tx, p, d, lastDay).isForMoney() { // a new last day needs new statements, but the money is the same
 				warning.daysWaited = item.DaysWaited
 			}
 			item.Warnings++
@@ -102,19 +103,22 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 		}
 	}
 
-	wait := waitOf(tx, p, d, lastDay, paid)
+	wait := s.waitOf(tx, p, d, lastDay)
 	hasWaitedEnough := item.DaysWaited >= wait.mostDays() && !wait.IsFinal
 	if hasWaitedEnough || !wait.HasReason() {
 		return nil
 	}
+	days := uint32(1)
 	endsSoon := !wait.IsFinal && item.DaysWaited+rareLookDays > wait.mostDays()
 	if item.DaysWaited >= dailyLookDays && !endsSoon {
-		return func() {
-			nextLook := policy.AddDays(ctx.Now(), rareLookDays)
-			putOff(ctx, p, d, delay{until: nextLook, lastDay: lastDay, daysWaited: item.DaysWaited + rareLookDays})
-		}
+		days = rareLookDays
 	}
-	return func() { putOff(ctx, p, d, delay{until: tomorrow, lastDay: lastDay, daysWaited: item.DaysWaited + 1}) }
+	return func() {
+		if wait.HasCredit {
+			awaitChoiceAtDeadline(ctx, open, p, d)
+		}
+		putOff(ctx, p, d, delay{until: policy.AddDays(ctx.Now(), days), lastDay: lastDay, daysWaited: item.DaysWaited + days})
+	}
 }
 
 // warnedUntil returns the end of the customer's time to pay the latest amount, or zero if the name gets no such time.
@@ -155,28 +159,21 @@ func putOff(ctx *core.Context, p *registry.PaymentRequest, d *registry.Domain, b
 	ctx.MoveDeadline(d, by.until)
 }
 
-// affordable returns the cheapest line for a name that the account can buy at the name's deadline, or nil.
-func (s *spending) affordable(name registry.DomainName) (cheapest *line) {
-	available := s.spare
+// findPaid returns the line for a name that is bought, or that has its money but is refused by the rules. It may return nil.
+func (s *spending) findPaid(name registry.DomainName) (refused *line) {
+	if !s.holderChooses {
+		return s.affordableAtLevel12(name)
+	}
 	for _, l := range s.lines {
 		switch {
 		case l.Name != name:
-			continue
-		case l.isBought, l.isSetAside:
+		case l.hasItsPrice():
 			return l
-		case l.isWanted(registry.WantQuoted):
-			available = s.left
-		case l.takesNoCredit, l.lacksFee(s.spare):
-			continue
-		}
-		if cheapest == nil || l.price().Less(cheapest.price()) {
-			cheapest = l
+		case l.Refusal != 0 && !s.left.Less(l.price()):
+			refused = l
 		}
 	}
-	if cheapest == nil || available.Less(cheapest.price()) {
-		return nil
-	}
-	return cheapest
+	return refused
 }
 
 // canLapse reports whether a request has a last day of its own, and no name that waits in redemption.

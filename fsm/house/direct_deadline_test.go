@@ -25,21 +25,6 @@ func (s shop) asks(name string) string {
 	return reference
 }
 
-func TestCustomerPartPaymentKeepsAName(t *testing.T) {
-	for _, chooses := range []bool{false, true} {
-		s, request := expiredShop(t, "one", "two")
-		s.pays(1210, request)
-		kept, lost := "one", "two"
-		if chooses {
-			kept, lost = lost, kept
-			s.wantRequest(s.asks(kept), "done due 0.00 left 0.00, 10.00+2.10")
-		}
-		s.goTo("2027-01-30")
-		s.wantName(kept, "2028")
-		s.wantName(lost, "deleted")
-	}
-}
-
 func TestCustomerCreditRenewsOnceAStatusIsLifted(t *testing.T) {
 	s, request := expiredShop(t, "one")
 	s.Do("house", "domain_update", `"name": "one.example", "add_statuses": ["clientRenewProhibited"]`)

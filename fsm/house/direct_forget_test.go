@@ -7,11 +7,11 @@ import (
 )
 
 func TestQuoteEndsWhenItsMoneyGoesBack(t *testing.T) {
-	for way, want := range map[string]string{"kept": "deleted", "paid back": "2028", "returned": "2028"} {
+	for way, want := range map[string]string{"kept": "2027", "paid back": "2028", "returned": "2028"} {
 		t.Run(way, func(t *testing.T) {
 			s := newShop(t, "keep")
 			s.registers("other", 2)
-			s.goTo("2026-12-11")
+			s.goTo("2026-12-11", "2026-12-12") // so that credit lowers the renewal first
 			order := s.Do("operator", "billing_request", `"names": ["new.example"], "registrant": "jane"`).GetPaymentRequest()
 			payment := s.paidOn("2026-12-11", 500, order)
 			switch way {

@@ -35,6 +35,28 @@ func OrderInPlaceOf(tx *store.ReadTx, p *registry.PaymentRequest, asked []regist
 	return cmp.Or(tx.PaymentRequestsIf(store.RequestsFor(asked[0].ROID), 1, hasAllNames)...)
 }
 
+// findLaterOrder returns the open order that has replaced old and asks for exactly the amount, or nil.
+//
+// For example, a customer orders three years for a name, and then two. A payment for two years buys them, also with
+// the first reference.
+func findLaterOrder(tx *store.ReadTx, old *registry.PaymentRequest, amount money.Amount) *registry.PaymentRequest {
+	if tx.FeatureLevel() < registry.LevelPaysLaterOrder || old.Has(registry.ItemOpen) {
+		return nil
+	}
+	isPaid := func(later *registry.PaymentRequest) bool {
+		return isOrder(later) && shareAccount(later, old) && money.Of(later.AskedMinor) == amount
+	}
+	for _, item := range old.Items {
+		if !isReplaced(item) || item.ROID == "" {
+			continue
+		}
+		if later := tx.PaymentRequestsIf(store.RequestsFor(item.ROID), 1, isPaid); len(later) > 0 {
+			return later[0]
+		}
+	}
+	return nil
+}
+
 // canWithdraw reports whether an item is open, is not paid, and does not wait for books that may have its payment.
 func canWithdraw(item registry.PaymentItem) bool {
 	return item.State == registry.ItemOpen && item.Want != registry.WantPaid && !isHeld(item)

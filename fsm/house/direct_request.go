@@ -333,6 +333,7 @@ func requestRenewal(ctx *core.Context, c *fsmpb.BillingRequest, language string)
 		}
 	}
 	p.Language = cmp.Or(language, p.Language)
+	dropEarlierChoice(ctx, p, c.GetLeftOut())
 	return order(ctx, p, isNew), nil
 }
 
@@ -349,6 +350,7 @@ func order(ctx *core.Context, p *registry.PaymentRequest, isNew bool) *fsmpb.Res
 		return result
 	}
 	for n := range p.Items {
+		noteChosen(&p.Items[n])
 		p.Items[n].Want = max(p.Items[n].Want, registry.WantOrdered)
 	}
 	replaceOrders(ctx, p)
@@ -368,6 +370,13 @@ func checkBillingRequest(k *core.Checker, c *fsmpb.BillingRequest) {
 	for i, name := range names[:min(len(names), MaxRequestItems)] {
 		k.Name("name", name)
 		k.Require(!slices.Contains(names[:i], name), "name", name, "give each name once")
+	}
+	leftOut := c.GetLeftOut()
+	k.Count("left_out", len(leftOut), MaxRequestItems)
+	k.Require(len(leftOut) == 0 || c.GetRegistrant() == "", "left_out", "", "only a request for registered names leaves names out")
+	for _, name := range leftOut[:min(len(leftOut), MaxRequestItems)] {
+		k.Name("left_out", name)
+		k.Require(!slices.Contains(names, name), "left_out", name, "the name is both chosen and left out")
 	}
 }
 

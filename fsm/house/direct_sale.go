@@ -93,6 +93,9 @@ func settle(ctx *core.Context, reference string) (hasSold bool) {
 		ctx.AddWork(len(s.lines))
 		isReady := func(l *line) bool { return l.isBought && !isSaleDelayed(ctx, l.request, l.PaymentItem) }
 		at := slices.IndexFunc(s.lines, isReady)
+		if at < 0 && s.reviewChoices(ctx) {
+			continue
+		}
 		if at < 0 {
 			updateRequests(ctx, s, requests)
 			break

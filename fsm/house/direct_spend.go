@@ -29,13 +29,16 @@ type line struct {
 	isSetAside bool
 	// givesUpMoney is set while a refusal frees the item's money for other lines.
 	givesUpMoney bool
-	// takesNoCredit is set for a restore with a fee that nobody has asked for.
+	// takesNoCredit is set for a restore with a fee that nobody has asked for, and for a name that staff have released.
 	takesNoCredit bool
 	// olderCredit is the credit that the customer had before a restore was offered. Only buyRestores sets it.
 	olderCredit money.Amount
 }
 
 func (l *line) price() money.Amount { return money.Of(l.GrossMinor) }
+
+// hasItsPrice reports whether a line has taken its price out of the account's money.
+func (l *line) hasItsPrice() bool { return l.isBought || l.isSetAside }
 
 // isWanted reports whether a line is wanted at least to the given degree, and has not given up its money.
 func (l *line) isWanted(least registry.Want) bool { return l.Want >= least && !l.givesUpMoney }
@@ -59,8 +62,14 @@ type spending struct {
 	of map[string][]*line
 	// left is the money that is not spent now.
 	left money.Amount
-	// spare is the part of left that no quoted name needs.
+	// spare is the part of left that is neither kept for a quoted name nor held for a choice.
 	spare money.Amount
+	// holderChooses is set from registry.LevelHolderChooses on.
+	holderChooses bool
+	// isChoice is set for the references of the requests that findChoices returns.
+	isChoice map[string]bool
+	// partPayments is the money that no choice can use.
+	partPayments []partPayment
 }
 
 // buysAnyOf reports whether any item of a request is to be bought now.
@@ -72,14 +81,16 @@ func (s *spending) buysAnyOf(p *registry.PaymentRequest) bool {
 // account, the oldest first. The money is used in this order:
 //
 //  1. It buys the names that were paid in full.
-//  2. It buys the other wanted names of a request, if it covers them all as well as the quoted names of the
+//  2. It buys the other wanted names of a request, if it covers them all as well as their rivals in the
 //     customer's other requests.
-//  3. It is kept for the remaining names that a payment has quoted.
-//  4. The rest counts against the oldest requests, apart from restores with a fee that nobody has asked for.
+//  3. It is held for the names that await a choice.
+//  4. It is kept for the remaining names that a payment has quoted.
+//  5. The rest counts against the oldest requests, apart from restores with a fee that nobody has asked for.
 //
-// A request that is covered in this way is bought, unless it only has renewals that can wait for their expiry.
+// A request that the last two steps cover is bought, unless it only has renewals that can wait for their expiry.
 func spend(tx *store.ReadTx, requests []*registry.PaymentRequest) *spending {
 	s := &spending{of: map[string][]*line{}, left: tx.MoneyOf(requests[0]).Credit.AtLeastZero()}
+	s.holderChooses = tx.FeatureLevel() >= registry.LevelHolderChooses
 	for _, p := range requests {
 		for n := range p.Items {
 			item := &p.Items[n]
@@ -88,29 +99,38 @@ func spend(tx *store.ReadTx, requests []*registry.PaymentRequest) *spending {
 			}
 			l := &line{request: p, PaymentItem: item, givesUpMoney: !keepsMoney(tx, item)}
 			isUnaskedFee := item.FeeMinor > 0 && !l.isWanted(registry.WantOrdered)
-			l.takesNoCredit = isUnaskedFee && tx.FeatureLevel() >= registry.LevelFeeOnlyIfAsked
+			isGivenUp := item.IsReleased && item.Want == registry.WantUnknown && s.holderChooses
+			l.takesNoCredit = isGivenUp || (isUnaskedFee && tx.FeatureLevel() >= registry.LevelFeeOnlyIfAsked)
 			s.lines = append(s.lines, l)
 			s.of[p.Reference] = append(s.of[p.Reference], l)
 		}
+	}
+
+	if s.holderChooses && s.left.IsPositive() {
+		s.isChoice = s.findChoices(requests)
+		s.partPayments = s.findPartPayments(tx, requests)
 	}
 
 	// A name can be on several requests. It is taken once one of its lines has had its turn.
 	isTaken := map[registry.DomainName]bool{}
 	s.buyPaid(requests, isTaken)
 	s.buyOrdered(requests, isTaken)
-	s.spare = s.shareOut(s.left, isTaken, func(l *line) bool { return l.isWanted(registry.WantQuoted) })
+	unheld := s.holdForChoice(requests, isTaken)
+	s.spare = s.shareOut(unheld, isTaken, func(l *line) bool { return l.isWanted(registry.WantQuoted) })
 	s.buyRestores(tx, isTaken)
 	s.shareOut(s.spare, isTaken, func(l *line) bool { return !l.isWanted(registry.WantQuoted) && !l.takesNoCredit })
 	if tx.FeatureLevel() >= registry.LevelPaidIsBought {
 		s.buyCovered(requests, isTaken, tx.Now())
 	}
+	s.lowerChoices(requests)
 	return s
 }
 
 // wantedOf returns the lines of a request that are wanted at least to the given degree, and whose names are not taken.
+// It leaves out those that await a choice.
 func (s *spending) wantedOf(p *registry.PaymentRequest, least registry.Want, isTaken map[registry.DomainName]bool) []*line {
 	return slices.DeleteFunc(slices.Clone(s.of[p.Reference]), func(l *line) bool {
-		return isTaken[l.Name] || !l.isWanted(least)
+		return isTaken[l.Name] || !l.isWanted(least) || awaitsChoice(l.PaymentItem)
 	})
 }
 
@@ -124,23 +144,37 @@ func (s *spending) buyPaid(requests []*registry.PaymentRequest, isTaken map[regi
 	}
 }
 
-// buyOrdered buys the wanted names of each request, if the money covers all of them and also the quoted names
-// of the other requests.
+// rivalsIn returns the lines of a request whose money other requests have to leave alone: the names that a
+// payment has quoted, and those that await a choice.
+func (s *spending) rivalsIn(p *registry.PaymentRequest, isTaken map[registry.DomainName]bool) []*line {
+	return slices.DeleteFunc(slices.Clone(s.of[p.Reference]), func(l *line) bool {
+		return isTaken[l.Name] || (!l.isWanted(registry.WantQuoted) && !awaitsChoice(l.PaymentItem))
+	})
+}
+
+// buyOrdered buys the wanted names of each request, if the money covers all of them and also their rivals.
+// A choice has no rivals.
 func (s *spending) buyOrdered(requests []*registry.PaymentRequest, isTaken map[registry.DomainName]bool) {
 	for _, p := range requests {
 		wanted := s.wantedOf(p, registry.WantOrdered, isTaken)
-		if len(wanted) == 0 {
+		if len(wanted) == 0 || AwaitsChoice(p) {
 			continue
 		}
 		needed := priceOf(wanted)
+		if s.isChoice[p.Reference] {
+			if !s.freeFor(wanted).Less(needed) {
+				s.buy(wanted, isTaken)
+			}
+			continue
+		}
 		for _, other := range requests {
 			if s.left.Less(needed) {
 				break
 			}
 			// Requests with a name in common are alternatives among which the customer has chosen.
-			quoted := s.wantedOf(other, registry.WantQuoted, isTaken)
-			if !haveNameInCommon(quoted, wanted) {
-				needed = needed.Plus(priceOf(quoted))
+			rivals := s.rivalsIn(other, isTaken)
+			if !haveNameInCommon(rivals, wanted) {
+				needed = needed.Plus(priceOf(rivals))
 			}
 		}
 		if !s.left.Less(needed) {
@@ -150,19 +184,22 @@ func (s *spending) buyOrdered(requests []*registry.PaymentRequest, isTaken map[r
 }
 
 // buyCovered buys the requests whose lines all have their full share, and which therefore read as paid. A standing
-// request for renewals waits until one of its names has expired.
+// request for renewals waits until one of its names has expired, and a restore until somebody asks for it.
 func (s *spending) buyCovered(requests []*registry.PaymentRequest, isTaken map[registry.DomainName]bool, now time.Time) {
 	lacksMoney := func(l *line) bool { return l.share.Less(l.price()) }
 	cannotWait := func(l *line) bool {
 		return l.Operation != registry.OperationRenew || !l.request.EndsAt.IsZero() || !l.ExpiresAt.After(now)
 	}
+	isUnaskedRestore := func(l *line) bool {
+		return s.holderChooses && l.Operation == registry.OperationRestore && l.Want == registry.WantUnknown
+	}
 	for _, p := range requests {
 		lines := s.of[p.Reference]
-		if slices.ContainsFunc(lines, lacksMoney) || !slices.ContainsFunc(lines, cannotWait) {
+		if slices.ContainsFunc(lines, lacksMoney) || slices.ContainsFunc(lines, isUnaskedRestore) || !slices.ContainsFunc(lines, cannotWait) {
 			continue
 		}
 		for _, l := range lines {
-			if l.isBought || l.isSetAside || l.givesUpMoney {
+			if l.hasItsPrice() || l.givesUpMoney {
 				continue
 			}
 			s.buy([]*line{l}, isTaken)

@@ -21,13 +21,15 @@ func (s shop) describe(reference string) (r invoice.PaymentRequest) {
 }
 
 // The old reference quotes both deleted names, and the money covers one.
-func TestRestoreThatReadsPaidIsBought(t *testing.T) {
+func TestMoneyForOneOfTwoRestoresAwaitsAChoice(t *testing.T) {
 	s, renewal := deletedShop(t, "one", "two")
 	s.pays(7550, renewal)
-	if open := s.open(); len(open) != 1 {
-		t.Fatalf("the requests %v are open, want one", open)
-	}
-	s.wantRequest(s.open()[0], "unpaid due 75.50 left 0.00")
+	s.wantName("one", "deleted")
+	s.wantName("two", "deleted")
+	s.wantRequest(s.requestFor("one"), "unpaid due 75.50 left 0.00")
+	s.asks("two")
+	s.wantName("two", "2028")
+	s.wantRequest(s.requestFor("one"), "unpaid due 75.50 left 0.00")
 	s.wantMoney(renewal, "0.00 0.00")
 }
 
@@ -64,7 +66,7 @@ func TestCreditPaysNoFeeUnasked(t *testing.T) {
 		asks       func(shop)
 		want, left string
 	}{
-		"nobody asks":      {func(shop) {}, "free", "100.00"},
+		"nobody asks":      {func(shop) {}, "deleted", "100.00"},
 		"a payment quotes": {func(s shop) { s.pays(100, s.requestFor("one")) }, "2028", "25.50"},
 		"staff order":      {func(s shop) { s.asks("one") }, "2028", "24.50"},
 	} {
@@ -98,13 +100,15 @@ func TestCreditRenewsANameBesideOneThatWasGivenUp(t *testing.T) {
 }
 
 // The new holder has had their credit since before the deletion.
-func TestTimelyCreditRestoresANameThatChangesHands(t *testing.T) {
+func TestTimelyCreditSparesTheFeeOfANameThatChangesHands(t *testing.T) {
 	s, _ := deletedShop(t, "one")
 	s.customer("rich", "other")
 	s.paidOn(inTime, 1500+1500, s.asks("other"))
 	s.goTo("2027-02-25")
 	logtest.Check(t, s.staff("domain_server_set", `"name": "one.example", "registrant": "rich"`))
 	s.goTo("2027-02-26")
+	s.wantName("one", "deleted")
+	s.asks("one")
 	s.wantName("one", "2028")
 }
 

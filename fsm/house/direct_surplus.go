@@ -2,6 +2,7 @@ package house
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"cadastre/fsm/billing"
@@ -26,13 +27,51 @@ func (Customers) ChoiceFor(tx *store.ReadTx, p *store.BankPayment) (choice billi
 	}
 	isOpenSum := isSumOfOpenRequests(tx, paid, p)
 	quoted := neededByQuoted(tx, paid, p, isOpenSum)
-	if len(quoted.hasName) == 0 && quoted.needed.IsZero() && !isOpenSum {
-		return choice // the payment repeats that of a finished request
+	if isRepeatedAtLevel12(tx, quoted, isOpenSum) {
+		return choice
 	}
 	if p.Amount.Greater(quoted.needed) {
 		choice = choiceBeside(tx, paid, quoted.hasName, p.Day)
+		choice.Named = findNamesOfOthers(tx, paid, p)
 	}
 	return quoted.addTo(choice)
+}
+
+// findNamesOfOthers returns the names that stand as whole words in the text of a payment to the request paid, and that
+// are in the open requests of other customers. An agency may pay for two clients with the reference of one.
+func findNamesOfOthers(tx *store.ReadTx, paid *registry.PaymentRequest, p *store.BankPayment) (named []billing.OtherRequest) {
+	if tx.FeatureLevel() < registry.LevelSurplusNamesOthers {
+		return nil
+	}
+	isOfOther := func(other *registry.PaymentRequest) bool {
+		return other.CustomerNumber != paid.CustomerNumber && other.Currency == paid.Currency
+	}
+	for _, name := range namesInText(p.Text) {
+		open := tx.PaymentRequests(store.RequestsForNew(name), maxPaidRivals)
+		if d, found := tx.Domain(name); found {
+			open = RequestsOfName(tx, d)
+		}
+		for _, other := range open {
+			l := &line{request: other, PaymentItem: itemFor(other, name)}
+			due := money.Min(priceOn(tx, l, p.Day), money.Of(other.AskedMinor))
+			if isOfOther(other) && isForSale(tx, other, l.PaymentItem) && due.IsPositive() {
+				named = append(named, billing.OtherRequest{Reference: other.Reference, Name: name, Due: due})
+			}
+		}
+	}
+	return named
+}
+
+// namesInText returns the words of a text that are domain names, each once.
+func namesInText(text string) (names []registry.DomainName) {
+	const separators = " \t,;:/\\()[]<>\"'+&|!?"
+	for word := range strings.FieldsFuncSeq(text, func(c rune) bool { return strings.ContainsRune(separators, c) }) {
+		name, err := registry.ParseTypedName(strings.Trim(word, ".-"))
+		if err == nil && name.Labels() > 1 && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // quotedNeed is what the requests that a payment quotes need. See billing.Choice for needed and mayPayTwice.
@@ -103,7 +142,8 @@ func RequestsForSurplus(tx *store.ReadTx, p *store.BankPayment) []billing.OtherR
 		return nil
 	}
 	others := choiceBeside(tx, paid, nil, p.Day).Others
-	return slices.DeleteFunc(others, func(other billing.OtherRequest) bool { return other.Reference == paid.Reference })
+	others = slices.DeleteFunc(others, func(other billing.OtherRequest) bool { return other.Reference == paid.Reference })
+	return append(findNamesOfOthers(tx, paid, p), others...)
 }
 
 // choiceBeside returns what the account of the request paid asks for besides the quoted names, of money that the bank

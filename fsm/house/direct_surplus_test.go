@@ -66,18 +66,18 @@ func TestSurplusPaysAllOthersOrNoneOrWaits(t *testing.T) {
 	}
 }
 
-func TestSumOfAllRequestsPaysTheRestoresToo(t *testing.T) {
+func TestSumOfAllRequestsPaysNoRestore(t *testing.T) {
 	const sum = 3*1210 + 7260
 	for way, pays := range map[string]func(s shop, reference string){
-		"by bank": func(s shop, reference string) { s.pays(sum, reference) },
+		"by bank": func(s shop, reference string) { s.imports(arrived(surplusDay, sum, reference)) },
 		"by card": func(s shop, reference string) { s.paidOn(surplusDay, sum, reference) },
 	} {
 		t.Run(way, func(t *testing.T) {
 			s := choiceShop(t)
-			a := s.requestFor("a")
-			pays(s, a)
-			s.wantNames("2028", "2028", "2028", "2028")
-			s.wantMoney(a, "0.00 0.00")
+			pays(s, s.requestFor("a"))
+			s.wantNames("deleted", "2028", "2027", "2027")
+			s.goTo("2027-03-04", "2027-03-10", "2027-04-10")
+			s.wantName("drop", "deleted") // the surplus keeps it
 		})
 	}
 }
@@ -89,23 +89,6 @@ func restoresShop(t *testing.T, names ...string) shop {
 	s.Do("house", "domain_create", `"name": "live.example", "roid": "D", "registrant": "jane", "fee": {"amount_minor": 9999}`)
 	s.goTo("2026-12-11", "2027-01-10", "2027-01-30", surplusDay)
 	return s
-}
-
-func TestSumWithTheRestOfARequestPaysTheRestore(t *testing.T) {
-	const sum = 8*1210 - 8000 + 7260
-	for way, pays := range map[string]func(s shop, reference string){
-		"by bank": func(s shop, reference string) { s.pays(sum, reference) },
-		"by card": func(s shop, reference string) { s.paidOn(surplusDay, sum, reference) },
-	} {
-		t.Run(way, func(t *testing.T) {
-			s := restoresShop(t, "drop")
-			order := s.orders(`"names": ["live.example"], "years": 8`)
-			s.pays(8000, order)
-			pays(s, order)
-			s.wantName("drop", "2028")
-			s.wantMoney(order, "0.00 0.00")
-		})
-	}
 }
 
 // Each payment is meant for the requests that it quotes, which need 72.60 less than they once asked for.
@@ -151,12 +134,6 @@ func TestMoneyForAPaidRequestPaysNoRestore(t *testing.T) {
 			s.reverses(returned, s.paidOn("2027-02-10", 7260, returned))
 			s.asks("two")
 			return 2 * (1210 + 7260), []string{s.asks("one")}
-		},
-		"an order that credit covers in part": func(s shop) (int64, []string) {
-			for _, name := range []string{"one", "two", "three"} {
-				s.pays(7260+2420, s.requestFor(name))
-			}
-			return 7 * 1210, []string{s.orders(`"names": ["live.example"], "years": 7`)}
 		},
 	} {
 		t.Run(name+", by bank", func(t *testing.T) {
@@ -255,14 +232,16 @@ func TestRequestThatAnotherPaymentOfTheFileQuotesIsNoChoice(t *testing.T) {
 	s.wantNames("deleted", "2028", "2028", "2028")
 }
 
-func TestRepeatedPaymentIsCredit(t *testing.T) {
+func TestRepeatedPaymentWaitsIfItCoversAnotherRequest(t *testing.T) {
 	s := choiceShop(t)
 	a := s.requestFor("a")
 	s.pays(1210, a)
 	s.goTo("2027-02-27")
-	s.pays(1210, a)
+	if waiting := s.imports(arrived("2027-02-27", 1210, a)).GetPaymentsWaiting(); waiting != 1 {
+		t.Errorf("%d payments wait, want 1", waiting)
+	}
 	s.wantNames("deleted", "2028", "2027", "2027")
-	s.wantMoney(a, "12.10 0.00")
+	s.wantMoney(a, "0.00 0.00")
 }
 
 func TestSurplusOfAPaymentByHandIsCredit(t *testing.T) {

@@ -15,12 +15,12 @@ import (
 )
 
 // After its last day for payment, a name or an application waits while the books may still lack its payment.
-// Staff can end the wait of a name in redemption.
+// A name also waits while its holder's credit covers it. Staff can end the wait of a name.
 
 const (
 	// MaxReleased bounds the names of one release: a month's unpaid names of a large registry.
 	MaxReleased = 1000
-	// moneyDays bounds how long a deletion waits for the decision on a payment that would pay for the name.
+	// moneyDays bounds how long a deletion waits for a decision on money that would pay for the name.
 	moneyDays = 180
 	// applicationBooksDays bounds how long an applicant's data is kept for a payment that the books may lack.
 	applicationBooksDays = 180
@@ -31,13 +31,16 @@ type Wait struct {
 	Name registry.DomainName
 	// LastDay was the last day for payment, and Until is when the name goes whatever the books say.
 	LastDay, Until time.Time
-	// ActBy is when staff should have ended the wait. It is before Until only if IsCovered is set.
+	// ActBy is when staff should have ended the wait. It is before Until only if the name waits for a decision on money.
 	ActBy time.Time
-	// IsFinal is set at the end of redemption, where the name waits beyond Until. IsOverdue is set once
+	// IsFinal is set in redemption, where the name waits for the books beyond Until. IsOverdue is set once
 	// the name has waited beyond ActBy.
 	IsFinal, IsOverdue bool
 	// IsCovered is set before the deletion if Payment came in time, and has enough for the name.
 	IsCovered bool
+	// HasCredit is set if the holder's credit would pay for the name, but nobody has chosen the name.
+	// IsLastCall is set once the holder has had the last mail about that.
+	HasCredit, IsLastCall bool
 	// NeedsStatement is set while the statements do not reach past LastDay. Missing names the lacking
 	// statement, if it is known.
 	NeedsStatement bool
@@ -51,11 +54,16 @@ type Wait struct {
 }
 
 // HasReason reports whether anything is left to wait for.
-func (w Wait) HasReason() bool { return w.NeedsStatement || w.Payment != 0 || w.Refusal != 0 }
+func (w Wait) HasReason() bool {
+	return w.HasCredit || w.NeedsStatement || w.Payment != 0 || w.Refusal != 0
+}
+
+// isForMoney reports whether money that would pay for the name waits for a decision.
+func (w Wait) isForMoney() bool { return w.IsCovered || w.HasCredit }
 
 // mostDays returns for how many days the deletion of the name may wait.
 func (w Wait) mostDays() uint32 {
-	if w.IsCovered {
+	if w.isForMoney() {
 		return moneyDays
 	}
 	return booksDays
@@ -66,13 +74,12 @@ func isFinal(tx *store.ReadTx, d *registry.Domain) bool {
 	return d.Phase == registry.PhaseRedemption && tx.FeatureLevel() >= registry.LevelRedemptionAwaitsBooks
 }
 
-// waitOf returns what a name waits for after its last day for payment. paid is the line that the account could buy
-// for the name, or nil.
+// waitOf returns what a name waits for after its last day for payment, given this spending of its holder's account.
 //
 // For example, a name's redemption period ends on 1 March 2027. A payment of 12.10 from 20 January mentions the name,
 // but has no reference and waits for staff. The name stays in redemption, and returns when staff assign the payment
 // to it on 31 December.
-func waitOf(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain, lastDay time.Time, paid *line) Wait {
+func (s *spending) waitOf(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain, lastDay time.Time) Wait {
 	item := itemFor(p, d.Name)
 	if item.IsReleased {
 		return Wait{}
@@ -103,11 +110,33 @@ func waitOf(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain, la
 	default:
 		w.NeedsStatement = !billing.ReachesPast(tx, p.Currency, day)
 	}
-	w.Until = endOfWait(d, item, w.mostDays())
-	if paid != nil {
+	if paid := s.findPaid(d.Name); paid != nil {
 		w.Refusal = paid.Refusal
 	}
+	w.HasCredit = s.couldBuyName(tx, d.Name)
+	w.Until = endOfWait(d, item, w.mostDays())
+	if w.HasCredit && w.IsFinal {
+		w.Until = endOfCreditWait(tx, p, d)
+		w.HasCredit = tx.Now().Before(w.Until)
+		w.IsLastCall = !item.LastCallAt.IsZero()
+	}
 	return w
+}
+
+// waitBeforeDeadline returns the wait of a deleted name that awaits a choice, and whose redemption period still runs.
+// Staff are told of it at once, because the name is out of the DNS.
+func (s *spending) waitBeforeDeadline(tx *store.ReadTx, d *registry.Domain, l *line) Wait {
+	if !awaitsChoice(l.PaymentItem) || l.IsReleased {
+		return Wait{}
+	}
+	return Wait{
+		Name:      d.Name,
+		LastDay:   Deadline(d),
+		Until:     core.Later(Deadline(d), endOfCreditWait(tx, l.request, d)),
+		ActBy:     l.ChoiceAwaitedAt,
+		IsFinal:   true,
+		HasCredit: s.couldBuyName(tx, d.Name),
+	}
 }
 
 // endOfWait returns when the name of an item will have waited for the given number of days.
@@ -148,9 +177,7 @@ func waitOfRefused(tx *store.ReadTx, d *registry.Domain, l, paid *line) Wait {
 }
 
 // isHeld reports whether an item has had to wait for staff.
-func isHeld(item registry.PaymentItem) bool {
-	return !item.LastDay.IsZero() || !item.RefusedAt.IsZero()
-}
+func isHeld(item registry.PaymentItem) bool { return !item.HeldSince().IsZero() }
 
 // WaitsOf returns what the names of a request wait for. It is no part of Apply.
 func WaitsOf(tx *store.ReadTx, p *registry.PaymentRequest) (waits []Wait) {
@@ -163,9 +190,13 @@ func WaitsOf(tx *store.ReadTx, p *registry.PaymentRequest) (waits []Wait) {
 		if !found || !isHeld(*l.PaymentItem) {
 			continue
 		}
-		w := waitOfRefused(tx, d, l, s.affordable(l.Name))
-		if !w.HasReason() && !l.LastDay.IsZero() {
-			w = waitOf(tx, p, d, l.LastDay, s.affordable(l.Name))
+		w := waitOfRefused(tx, d, l, s.findPaid(l.Name))
+		switch {
+		case w.HasReason():
+		case !l.LastDay.IsZero():
+			w = s.waitOf(tx, p, d, l.LastDay)
+		case l.Operation == registry.OperationRestore:
+			w = s.waitBeforeDeadline(tx, d, l)
 		}
 		w.Bar = RenewalBar(d)
 		if w.HasReason() {
@@ -215,21 +246,28 @@ func mayBePaid(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.Paym
 	return fits || len(billing.WaitingFor(tx, p.CustomerNumber, item.Name)) > 0
 }
 
-// billingRelease ends the wait of names at the end of their redemption period. They go when they are next looked at.
+// billingRelease ends the wait of names. They are deleted, or leave redemption, when they are next looked at.
 func billingRelease(ctx *core.Context, c *fsmpb.BillingRelease) (*fsmpb.Result, error) {
 	for _, name := range c.GetNames() {
 		var p *registry.PaymentRequest
 		d, found := ctx.Tx().Domain(registry.DomainName(name))
-		if found && isFinal(ctx.Read(), d) {
+		if found && (isFinal(ctx.Read(), d) || ctx.Has(registry.LevelHolderChooses)) {
 			p = OpenRequestOf(ctx.Read(), d)
 		}
 		if p == nil || !isHeld(*itemFor(p, d.Name)) {
 			return nil, core.Refuse(registry.CodeStatusProhibits, "name", name,
-				"it does not wait for the books at the end of its redemption period; no name was released; "+
+				"it does not wait for the books or for its holder's choice; no name was released; "+
 					"see: cadastre billing requests --show held")
 		}
-		itemFor(p, d.Name).IsReleased = true
-		ctx.Tx().PutPaymentRequest(p)
+		item := itemFor(p, d.Name)
+		item.IsReleased = true
+		if awaitsChoice(item) {
+			item.ChoiceAwaitedAt = time.Time{}
+			item.Want = registry.WantUnknown
+			checkSoon(ctx, p) // its money is free again
+		} else {
+			ctx.Tx().PutPaymentRequest(p)
+		}
 	}
 	return core.OK(), nil
 }
@@ -240,7 +278,7 @@ func checkBillingRelease(k *core.Checker, c *fsmpb.BillingRelease) {
 	for _, name := range c.GetNames() {
 		k.Name("name", name)
 	}
-	k.Require(k.Reason != "", "reason", "", "say why the names need not wait for the books")
+	k.Require(k.Reason != "", "reason", "", "say why the names need not wait")
 }
 
 // versionOfRelease returns a constant, since each name is judged again when the release takes effect.

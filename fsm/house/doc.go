@@ -9,8 +9,9 @@
 //   - A request lists names and prices (direct_request.go), and each name that is due has a request
 //     (direct_ask.go). A customer has one open order for a name (direct_order.go).
 //   - A payment goes to the customer's account and marks names as wanted (direct_account.go). One function
-//     decides what the account buys (direct_spend.go). A surplus that leaves a choice of names waits
-//     for staff (direct_surplus.go). What a wrong assignment has bought is a debt of its request alone
+//     decides what the account buys (direct_spend.go). Money that covers only some names waits for the
+//     holder's choice (direct_choice.go), and a surplus that leaves a choice of names waits for staff
+//     (direct_surplus.go). What a wrong assignment has bought is a debt of its request alone
 //     (direct_debt.go).
 //   - A job orders the paid names, in batches and before anything else falls due (direct_sale.go), so a
 //     crash or a restore after a payment loses nothing. The invoice follows (direct_invoice.go).

@@ -24,8 +24,11 @@ func SurplusChoices(tx *store.ReadTx, p *store.BankPayment) (choices []PaymentSh
 	for _, other := range others[:min(len(others), billing.MaxQuotedReferences-1)] { // one more share is for credit
 		request, _ := tx.PaymentRequest(other.Reference) // it has just been read
 		share := PaymentShare{To: other.Reference, Amount: other.Due.Format(p.Currency), Customer: request.CustomerNumber}
+		if other.Name != "" {
+			share.To = string(other.Name)
+		}
 		for _, item := range request.Items {
-			if item.State == registry.ItemOpen {
+			if item.State == registry.ItemOpen && (other.Name == "" || other.Name == item.Name) {
 				share.Names = append(share.Names, string(item.Name))
 				share.Restores = share.Restores || item.Operation == registry.OperationRestore
 			}

@@ -21,17 +21,18 @@ const maxListedInStatus = 100
 
 // UnpaidName is a held name: it is past its deadline for payment, but is neither deleted nor given
 // up, because the books may lack its payment. If IsPaid is set, it waits because the rules refuse
-// the paid order.
+// the paid order. If AwaitsChoice is set, its holder's credit would pay for it.
 type UnpaidName struct {
 	Name    string `json:"name"`
 	Request string `json:"payment_request"`
 	LastDay string `json:"last_day" doc:"The last day on which the bank had to have the money."`
-	Until   string `json:"until" doc:"The day on which it stops waiting, unless it is in redemption."`
+	Until   string `json:"until" doc:"The day on which it stops waiting. In redemption, the books keep it beyond that day."`
 	Payment uint64 `json:"payment,omitempty" doc:"A waiting payment that quotes the name or a reference of its holder."`
 	ToDo    string `json:"to_do" doc:"What staff have to do, in a sentence."`
 
 	InRedemption bool `json:"in_redemption,omitempty" doc:"It waits until staff have done that, or release it."`
 	IsPaid       bool `json:"paid,omitempty" doc:"The money is there, but the rules refuse the order."`
+	AwaitsChoice bool `json:"awaits_choice,omitempty" doc:"The holder's credit would pay for it, but nobody has said that the credit is for this name."`
 }
 
 // HeldNamesOf returns the held names of a payment request, each with what staff have to do about
@@ -42,6 +43,7 @@ func HeldNamesOf(tx *store.ReadTx, p *registry.PaymentRequest) (held []UnpaidNam
 		h := UnpaidName{Name: string(w.Name), Request: p.Reference, LastDay: day(w.LastDay), Until: day(w.Until), Payment: w.Payment}
 		h.InRedemption = w.IsFinal
 		h.IsPaid = w.Refusal != 0
+		h.AwaitsChoice = w.HasCredit && !h.IsPaid
 		switch {
 		case w.Refusal != 0 && w.Bar != "":
 			h.ToDo = "It is paid, but the rules refuse the order while it has " + string(w.Bar) + ". Lift that status, or the lock that sets it."
@@ -49,6 +51,8 @@ func HeldNamesOf(tx *store.ReadTx, p *registry.PaymentRequest) (held []UnpaidNam
 			h.ToDo = "It is paid, but the rules refuse the order (" + w.Refusal.Error() + "). Remove the cause."
 		case w.Payment != 0:
 			h.ToDo = fmt.Sprintf("Assign or dismiss payment %d.", w.Payment)
+		case w.HasCredit:
+			h.ToDo = "The holder's credit would pay for it. Ask the holder whether to keep it, and then order or release it."
 		default:
 			h.ToDo = "Import " + statementsText(w.Missing) + " up to a day after " + h.LastDay + "."
 		}
@@ -87,6 +91,9 @@ func (h UnpaidName) Sentence() string {
 	}
 	if h.IsPaid {
 		return idn.Display(h.Name) + " is not renewed yet, and is kept at least until " + h.Until + ". " + h.ToDo
+	}
+	if h.InRedemption && h.AwaitsChoice {
+		return idn.Display(h.Name) + " is out of the DNS, and stays in redemption at least until " + h.Until + ". " + h.ToDo
 	}
 	if h.InRedemption {
 		return idn.Display(h.Name) + " stays in redemption until the books are complete, or you release it. " + h.ToDo
@@ -132,6 +139,7 @@ func NeglectedNames(tx *store.ReadTx) map[string]int {
 			case !w.IsOverdue && (!isUntold || !isUrgent):
 			case w.Refusal != 0:
 				counts["a paid order that is refused"]++
+			case w.HasCredit && w.Payment == 0: // the holder can end this wait, and it ends by itself
 			case w.NeedsStatement:
 				counts["a statement of "+cmp.Or(w.Missing.Account, "the main account in "+p.Currency)]++
 			default:
@@ -142,8 +150,7 @@ func NeglectedNames(tx *store.ReadTx) map[string]int {
 	return counts
 }
 
-// Release returns the command that lets the given names leave redemption although the books are not
-// complete yet.
+// Release returns the command that ends the wait of the given names for the books, or for their holders' choice.
 func Release(typed []string) (*fsmpb.Command, error) {
 	release := &fsmpb.BillingRelease{}
 	for _, text := range typed {
