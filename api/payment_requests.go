@@ -27,7 +27,7 @@ func paymentRequestRoutes() []route {
 		handle("POST "+one+"/cancel", "cancelOrder", "Cancel an unpaid order of a direct customer",
 			calls.AccessToSend(&fsmpb.BillingCancel{}), cancelOrder).
 			explained("A request that the registry has made because a name is due cannot be cancelled."),
-		handle("POST /v1/billing/release", "releaseUnpaidNames", "Let names leave redemption although the books are behind",
+		handle("POST /v1/billing/release", "releaseUnpaidNames", "Let names go that wait for the books, or for their holder's choice",
 			calls.AccessToSend(&fsmpb.BillingRelease{}), releaseUnpaidNames).explained("This cannot be undone."),
 		handle("GET /v1/customers/{number}", "getCustomer", "Show a direct customer with their contacts and account", staff, getCustomer),
 		handle("POST /v1/customers/{number}/join", "joinCustomer",
@@ -37,7 +37,7 @@ func paymentRequestRoutes() []route {
 }
 
 type listPaymentRequestsInput struct {
-	Show    string `query:"show" enum:"open,overdue,held,credit" doc:"The default is open. An overdue one has an expired name, a held one a name that waits for the books, and credit lists all with a balance."`
+	Show    string `query:"show" enum:"open,overdue,held,credit" doc:"The default is open. An overdue one has an expired name, a held one a name that waits for the books or for its holder's choice, and credit lists all with a balance."`
 	Contact string `query:"contact" doc:"All requests of this registrant instead, the newest first."`
 	paging
 }

@@ -36,7 +36,7 @@ func listPaymentRequests(req *request) (*list, error) {
 			Actions: append(actions, link{Text: "Customers", URL: customersPath}, link{Text: "Join equal customers", URL: joinEqualPath}),
 		},
 		Filters: []field{{Name: "q", Label: "Reference, customer or domain"}, {Name: "show", Label: "Show", Kind: fieldSelect, Options: []option{
-			{"", "Open"}, {visible.RequestsOverdue, "Unpaid and expired"}, {visible.RequestsHeld, "Waiting for the books"},
+			{"", "Open"}, {visible.RequestsOverdue, "Unpaid and expired"}, {visible.RequestsHeld, "Waiting for you"},
 			{visible.RequestsWithCredit, "With a balance"},
 		}}},
 		Columns: []column{
@@ -109,7 +109,7 @@ func itemFilter(text string) func([]registry.PaymentItem) bool {
 // addTransfer adds how an unpaid request is paid, for a customer who stands at the desk.
 func (req *request) addTransfer(v *visible.View, notes *requestNotes, r *invoice.PaymentRequest) {
 	b, found := v.Bill(r.Reference)
-	if !found || r.State != invoice.RequestUnpaid {
+	if !found || r.State != invoice.RequestUnpaid || r.Order != "" || b.IsKeptForChoice {
 		return
 	}
 	inGroups := func(number string) string { return strings.Join(invoice.InGroups(number), " ") }
@@ -168,6 +168,8 @@ func (req *request) requestActions(r *invoice.PaymentRequest) (links []link) {
 	add(free != "", "Record a repayment", repaymentAddress(r.Reference, free))
 	add(r.IsPartlyPaid(), "Waive", withQuery(paymentRequestsPath+"/waive", "request", r.Reference, "preview", "1"))
 	add(isUnpaid && !r.IsPartlyPaid() && r.RestoreFee() != "", "Waive the fee", feeWaiverAddress(r.Reference))
+	add(r.OffersChoice(), "Choose names", withQuery(chooseNamesPath, "request", r.Reference))
+	add(len(r.Held) > 0, "Release", withQuery(paymentRequestsPath+"/release", "request", r.Reference))
 	add(r.CanCancel, "Cancel", cancellationAddress(r.Reference))
 	return links
 }

@@ -25,6 +25,7 @@ func paymentRequestRoutes() []route {
 	return []route{
 		{Path: paymentRequestsPath, Access: staff, List: listPaymentRequests},
 		{Path: paymentRequestsPath + "/new", Access: calls.AccessToSend(&fsmpb.BillingRequest{}), Change: newPaymentRequest},
+		{Path: chooseNamesPath, Access: calls.AccessToSend(&fsmpb.BillingRequest{}), Change: chooseNames},
 		{Path: cancelOrderPath, Access: calls.AccessToSend(&fsmpb.BillingCancel{}), Change: cancelOrder},
 		{Path: paymentRequestsPath + "/waive", Access: calls.AccessToSend(&fsmpb.BillingWaive{}), Change: waiveShortfall},
 		{

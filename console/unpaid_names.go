@@ -66,15 +66,22 @@ func releaseUnpaidNames(req *request) (*change, error) {
 	return &change{
 		Head: head{
 			Title: "Release names", Crumbs: requestCrumbs(),
-			Subtitle: "These names stay in redemption because the books may lack their payments.",
+			Subtitle: "A released name no longer waits for the books, or for its holder's choice.",
 		},
-		Back: paymentRequestsPath + "?show=held",
-		Plan: req.planUnpaidRelease,
+		Back:   paymentRequestsPath + "?show=held",
+		Fields: []field{{Name: "request", Kind: fieldHidden}},
+		Plan:   req.planUnpaidRelease,
 	}, nil
 }
 
+// planUnpaidRelease offers the names of the request that the form names. Without one, it offers all names that wait for
+// the books in redemption. Names that their holders' money covers are thus released only one customer at a time.
 func (req *request) planUnpaidRelease() (*plan, error) {
-	p := &plan{Done: "The names no longer wait for the books.", Dangerous: true}
+	p := &plan{Done: "The names no longer wait.", Dangerous: true}
+	reference := invoice.TypedPayer(req.value("request"))
+	isOffered := func(h invoice.UnpaidName) bool {
+		return h.Request == reference || (reference == "" && h.InRedemption && !h.IsPaid && !h.AwaitsChoice)
+	}
 	var names []string
 	err := req.readVisible(func(v *visible.View) error {
 		requests, err := v.PaymentRequests(visible.RequestFilter{Show: visible.RequestsHeld})
@@ -83,14 +90,17 @@ func (req *request) planUnpaidRelease() (*plan, error) {
 		}
 		for _, request := range requests {
 			for _, h := range v.DescribeRequest(request).Held {
-				if !h.InRedemption || h.IsPaid {
+				if !isOffered(h) {
 					continue
 				}
 				if len(p.Rows) == house.MaxReleased {
 					p.Notes = []string{"More names wait. Come back for them afterwards."}
 					return nil
 				}
-				row := difference{Key: h.Name, Subject: displayOrderName(h.Name), Before: h.ToDo, After: "Leaves redemption"}
+				row := difference{Key: h.Name, Subject: displayOrderName(h.Name), Before: h.ToDo, After: "Is deleted at its deadline"}
+				if h.InRedemption {
+					row.After = "Leaves redemption at its deadline"
+				}
 				p.Rows = append(p.Rows, row)
 				if !req.isConfirmed() || req.isTicked(h.Name) {
 					names = append(names, h.Name)
@@ -100,7 +110,7 @@ func (req *request) planUnpaidRelease() (*plan, error) {
 		return req.ctx.Err()
 	})
 	if len(p.Rows) == 0 {
-		p.Notes = []string{"No name waits at the end of its redemption period."}
+		p.Notes = []string{"No such name waits. To release a name that waits for its holder's choice, choose Release beside its request."}
 	}
 	if err != nil || len(p.Rows) == 0 {
 		return p, err
@@ -110,7 +120,7 @@ func (req *request) planUnpaidRelease() (*plan, error) {
 	}
 	command, err := invoice.Release(names)
 	p.Button = "Release " + counted(len(names), "name", "names")
-	p.Warnings = []string{"A holder whose payment turns up later has lost the name for good."}
+	p.Warnings = []string{"Once a name has left redemption, its holder has lost it for good, whatever they have paid."}
 	p.Commands = []*fsmpb.Command{command}
 	p.Try = func() error {
 		singly := map[string]*fsmpb.Command{}

@@ -22,7 +22,7 @@ const maxRequestsListed = 200
 func paymentRoutes() []route {
 	return []route{
 		{Path: "/names/{name}/renew", Access: holder, Show: showRenewal, Submit: renew, Answer: answerRenewal},
-		{Path: "/payments", Access: loggedIn, Menu: "payments.title", Show: listPayments, Submit: renewSeveral, Answer: answerRenewal},
+		{Path: "/payments", Access: loggedIn, Menu: "payments.title", Show: listPayments, Submit: orderTickedNames, Answer: answerRenewal},
 		{Path: "/payments/{reference}", Access: ownRequest, Show: showPayment, Submit: cancelOrder, Answer: leadsTo("/payments/{reference}")},
 		{Path: "/payments/{reference}/pdf", Access: ownRequest, Show: downloadDocument},
 	}
@@ -36,11 +36,14 @@ func (v *visit) reachesRequest(own invoice.SiteCustomer) (found bool) {
 // listPayments shows what is to pay, then what is paid, and folds away the requests that are no longer valid.
 func listPayments(v *visit) (*page, error) {
 	due, paid, void := section{Title: v.text("payments.open")}, section{Title: v.text("payments.done")}, section{Title: v.text("payments.old"), IsFolded: true}
+	var choices []section
 	err := v.viewOwnContacts(func(own invoice.SiteCustomer, contacts []*registry.Contact) {
 		requests := own.RequestsOfApplications()
-		var offers []item
 		for _, c := range contacts {
-			offers, requests = append(offers, v.dueNames(own, c)...), append(requests, own.Requests(c, maxRequestsListed+1)...)
+			requests = append(requests, own.Requests(c, maxRequestsListed+1)...)
+			for _, choice := range own.Choices(c) {
+				choices = append(choices, v.choiceSections(choice)...)
+			}
 		}
 		slices.SortStableFunc(requests, func(a, b *registry.PaymentRequest) int { return b.CreatedAt.Compare(a.CreatedAt) })
 		if len(requests) > maxRequestsListed {
@@ -57,9 +60,8 @@ func listPayments(v *visit) (*page, error) {
 			}
 			s.Items = append(s.Items, v.listedRequest(own, p, b))
 		}
-		// A request whose place an order has taken has no button, and goes last.
+		// A request that asks for no amount has no button, and goes last.
 		slices.SortStableFunc(due.Items, func(a, b item) int { return len(b.Links) - len(a.Links) })
-		due.Items = append(due.Items, offers...)
 	})
 	if due.Items == nil && paid.Items == nil && void.Items == nil {
 		due = section{Text: v.texts("payments.none")}
@@ -67,7 +69,7 @@ func listPayments(v *visit) (*page, error) {
 		due.Text = v.texts("payments.nothing_due")
 	}
 	rest := slices.DeleteFunc([]section{paid, void}, func(s section) bool { return s.Items == nil && s.Warning == "" })
-	return &page{Title: v.text("payments.title"), Sections: append([]section{due}, rest...)}, err
+	return &page{Title: v.text("payments.title"), Sections: slices.Concat([]section{due}, choices, rest)}, err
 }
 
 // listedRequest returns the list item for a payment request, under its first name. Its last line names the
@@ -79,8 +81,8 @@ func (v *visit) listedRequest(own invoice.SiteCustomer, p *registry.PaymentReque
 		listed.Title = v.text("payments.several", "name", listed.Title, "more", strconv.Itoa(len(items)-1))
 	}
 	states := v.stateTexts(p, b)
-	if order := own.OrderInPlaceOf(p, b); order != "" {
-		listed.Lines = append(listed.Lines, v.text("payments.ordered", "reference", order))
+	if why := v.explainNoAmount(own, p, b); why != "" {
+		listed.Lines = []string{why}
 	} else if b.Due.IsPositive() {
 		listed.Warning = states[0]
 		listed.Links = []link{{Text: v.text("payments.pay", "amount", v.price(b.Due, p.Currency)), URL: listed.URL, IsMain: true}}
@@ -95,6 +97,17 @@ func (v *visit) listedRequest(own invoice.SiteCustomer, p *registry.PaymentReque
 	}
 	listed.Lines = append(listed.Lines, document)
 	return listed
+}
+
+// explainNoAmount says why the site asks for no amount for an unpaid request. It returns "" if the site does ask.
+func (v *visit) explainNoAmount(own invoice.SiteCustomer, p *registry.PaymentRequest, b *invoice.Bill) string {
+	if order := own.UnpaidOrderBeside(p, b); order != nil {
+		return v.text("payments.ordered", "reference", order.Reference)
+	}
+	if b.IsKeptForChoice {
+		return v.text("payments.choose")
+	}
+	return ""
 }
 
 // shownItems returns the items of a payment request that are still to be paid. If there are none, it returns the
@@ -179,14 +192,21 @@ func newQRCode(label string, rows [][]bool) *qrCode {
 
 func showPayment(v *visit) (*page, error) {
 	var s section
-	var cancellation []section
+	var choice, cancellation []section
 	err := v.viewMailbox(func(m mailbox.View) error {
 		own := m.Payments()
 		b := own.Bill(v.payment)
 		file := pathTo("payments", v.payment.Reference, "pdf")
 		s = v.billSection(v.payment, b)
-		if order := own.OrderInPlaceOf(v.payment, b); order != "" {
-			s.Warning = v.text("payments.ordered", "reference", order)
+		choice = v.choiceSections(own.ChoiceOf(v.payment))
+		if why := v.explainNoAmount(own, v.payment, b); why != "" {
+			s = section{Text: []string{why}}
+		} else if b.Due.IsPositive() {
+			s.Links = append(s.Links, link{Text: v.text("payments.download"), URL: file})
+		}
+		if order := own.UnpaidOrderBeside(v.payment, b); order != nil {
+			amount := v.price(own.Bill(order).Due, order.Currency)
+			s.Links = []link{{Text: v.text("payments.pay", "amount", amount), URL: pathTo("payments", order.Reference), IsMain: true}}
 		}
 		for _, application := range m.Applications() {
 			if withdrawal := v.withdrawalForm(m, application); withdrawal != nil && application.Payment == v.payment.Reference {
@@ -196,9 +216,6 @@ func showPayment(v *visit) (*page, error) {
 		if v.payment.Application == "" && own.CanCancel(v.payment) {
 			cancellation = []section{{Text: v.texts("payments.cancel_about"), Form: &form{Button: v.text("payments.cancel"), IsHarmful: true}}}
 		}
-		if b.Due.IsPositive() {
-			s.Links = append(s.Links, link{Text: v.text("payments.download"), URL: file})
-		}
 		for _, i := range own.Invoices(v.payment) {
 			if !i.IsRecovered {
 				s.Links = append(s.Links, link{Text: v.documentTitle(i.Number, i.Corrects) + " (PDF)", URL: file + "?invoice=" + i.Number})
@@ -207,7 +224,7 @@ func showPayment(v *visit) (*page, error) {
 		return nil
 	})
 	back := &link{Text: v.text("payments.title"), URL: "/payments"}
-	return &page{Title: v.text("invoice.request"), Back: back, Sections: append([]section{s}, cancellation...)}, err
+	return &page{Title: v.text("invoice.request"), Back: back, Sections: slices.Concat([]section{s}, choice, cancellation)}, err
 }
 
 // cancelOrder does nothing if the order is cancelled already.

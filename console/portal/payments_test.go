@@ -34,6 +34,17 @@ func (w *world) billCustomers(names ...string) map[string]string {
 	return references
 }
 
+const bothNames = "shop.example second.example"
+
+// ticks sends the form that has the offered names, with a tick at the chosen ones.
+func (c *client) ticks(offered, chosen string) *answer {
+	fields := []string{"names", offered}
+	for name := range strings.FieldsSeq(chosen) {
+		fields = append(fields, tickPrefix+name, "yes")
+	}
+	return c.post("/payments", fields...)
+}
+
 func TestOneRequestForAllOwnNames(t *testing.T) {
 	w := newWorld(t)
 	w.billCustomers()
@@ -42,11 +53,11 @@ func TestOneRequestForAllOwnNames(t *testing.T) {
 	c := w.as("holder")
 	c.get("/payments").is(http.StatusOK, "second.example", "shop.example")
 	for _, names := range []string{"", "bert.example", "far.example", "shop.example bert.example", "shop.example shop.example"} {
-		if a := c.post("/payments", "names", names); a.Code < http.StatusBadRequest || a.Code >= http.StatusInternalServerError {
+		if a := c.ticks(names, names); a.Code < http.StatusBadRequest || a.Code >= http.StatusInternalServerError {
 			t.Errorf("a request for %q is answered with %d", names, a.Code)
 		}
 	}
-	c.get(c.post("/payments", "names", "shop.example second.example").Header().Get("Location")).is(http.StatusOK, "To pay: 24.20 EUR")
+	c.get(c.ticks(bothNames, bothNames).Header().Get("Location")).is(http.StatusOK, "To pay: 24.20 EUR")
 	w.requireConsistent()
 }
 
@@ -143,15 +154,50 @@ func TestOnlyItsCustomerCancelsAnOrder(t *testing.T) {
 	w.requireConsistent()
 }
 
-func TestDueNamesAreOfferedOnce(t *testing.T) {
-	w := newWorld(t)
+// worldWithTwoDueNames returns the path of the request for shop.example and second.example, an hour before they expire.
+func worldWithTwoDueNames(t *testing.T) (w *world, standing string) {
+	w = newWorld(t)
 	w.billCustomers()
 	w.Must(`nic domain_create {"name": "second.example", "registrant": "holder"}`)
 	w.pass(w.domain("shop.example").ExpiresAt.Add(-time.Hour).Sub(w.now()))
+	return w, w.as("holder").ticks(bothNames, bothNames).Header().Get("Location")
+}
+
+func TestNoPageAsksTwiceForAName(t *testing.T) {
+	w, standing := worldWithTwoDueNames(t)
 	c := w.as("holder")
-	c.get("/payments").is(http.StatusOK, "To pay: 24.20 EUR").lacks("Renew all that are due")
-	standing := c.post("/payments", "names", "shop.example second.example").Header().Get("Location")
-	c.get(standing).is(http.StatusOK).lacks("Cancel this order")
-	w.Must(`staff billing_request {"names": ["shop.example", "second.example"], "years": 3}`)
-	c.get("/payments").is(http.StatusOK, "To pay: 72.60 EUR", "takes the place of this request").lacks("To pay: 24.20 EUR")
+	c.get(standing).is(http.StatusOK, "To pay: 24.20 EUR", "Tick the names that you want to keep").lacks("Cancel this order")
+	first := c.ticks(bothNames, "shop.example").Header().Get("Location")
+	for _, path := range []string{"/payments", standing, "/names", shop, "/names/second.example"} {
+		c.get(path).is(http.StatusOK).lacks("24.20")
+	}
+	c.get("/payments").is(http.StatusOK, "To pay: 12.10 EUR", "takes the place of this request")
+	for path, want := range map[string]string{shop: first, standing: first, "/names/second.example": standing} {
+		if !strings.Contains(c.get(path).Body.String(), `href="`+want+`"`) {
+			t.Errorf("%s does not lead to %s", path, want)
+		}
+	}
+
+	c.get(c.ticks(bothNames, "second.example").Header().Get("Location")).is(http.StatusOK, "To pay: 12.10 EUR")
+	c.get(first).is(http.StatusOK, "No longer valid")
+	c.ticks(bothNames, "").is(http.StatusBadRequest, "Tick at least one name")
+	w.requireConsistent()
+}
+
+func TestCreditWaitsForTheTicks(t *testing.T) {
+	w, standing := worldWithTwoDueNames(t)
+	w.Must(fmt.Sprintf(`staff billing_book {"registrar": %q, "kind": "payment", "amount_minor": 1210}`, strings.TrimPrefix(standing, "/payments/")))
+	for range 22 {
+		w.pass(24 * time.Hour)
+	}
+	c := w.as("holder")
+	page := c.get(standing).is(http.StatusOK, "Your credit of 12.10 EUR waits").lacks("To pay")
+	if strings.Contains(page.Body.String(), " checked") {
+		t.Error("the page proposes a name")
+	}
+	c.get(shop).is(http.StatusOK, "Choose the names to keep").lacks("too late", "Pay 12.10")
+	order := c.ticks(bothNames, "second.example").Header().Get("Location")
+	w.pass(time.Minute)
+	c.get(order).is(http.StatusOK, "Paid", "INV-000001")
+	w.requireConsistent()
 }

@@ -2,7 +2,6 @@ package portal
 
 import (
 	"strconv"
-	"strings"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
@@ -76,12 +75,6 @@ func renew(v *visit) error {
 	return v.askForRequest(&fsmpb.BillingRequest{Names: []string{string(v.domain.Name)}, Years: uint32(years)})
 }
 
-// renewSeveral asks for one payment request that renews several names. It leaves it to the state
-// machine to check that the names belong to the session.
-func renewSeveral(v *visit) error {
-	return v.askForRequest(&fsmpb.BillingRequest{Names: strings.Fields(v.value("names"))})
-}
-
 func (v *visit) askForRequest(r *fsmpb.BillingRequest) error {
 	return v.propose(&fsmpb.Command{
 		Body: &fsmpb.Command_PortalRenew{PortalRenew: &fsmpb.PortalRenew{Request: r, Session: v.session[:], Language: v.language}},
@@ -90,20 +83,4 @@ func (v *visit) askForRequest(r *fsmpb.BillingRequest) error {
 
 func answerRenewal(_ *visit, result *fsmpb.Result) (*page, error) {
 	return seeOther(pathTo("payments", result.GetPaymentRequest())), nil
-}
-
-// dueNames returns an item that offers to renew all of a customer's due names with one payment
-// request. It returns nil unless several names are due.
-func (v *visit) dueNames(own invoice.SiteCustomer, c *registry.Contact) []item {
-	var names, lines []string
-	items, currency := own.DueRenewals(c, maxNamesLookedAt)
-	for _, due := range items {
-		names, lines = append(names, string(due.Name)), append(lines, v.itemLines(due, currency, true)...)
-	}
-	if len(names) < 2 {
-		return nil
-	}
-	return []item{{Title: v.text("renew.due"), Lines: lines, Form: &form{
-		Action: "/payments", Button: v.text("renew.all"), Fields: []field{hidden("names", strings.Join(names, " "))},
-	}}}
 }

@@ -46,6 +46,25 @@ func IsKeptForChoice(p *registry.PaymentRequest) bool {
 	})
 }
 
+// CreditForChoice returns the money that a choice among the names of a request can use. It is no part of Apply.
+func CreditForChoice(tx *store.ReadTx, p *registry.PaymentRequest) money.Amount {
+	s := spendingFor(tx, p)
+	return s.freeFor(s.of[p.Reference])
+}
+
+// WithAskedPrice returns a renewal at the price of the name's standing request, if that is lower. So a price that has
+// risen meanwhile does not make a choice dearer than the request. open has the open requests for the name.
+func WithAskedPrice(item registry.PaymentItem, open []*registry.PaymentRequest) registry.PaymentItem {
+	standing := firstStanding(open)
+	if standing == nil || item.Operation != registry.OperationRenew {
+		return item
+	}
+	if asked := itemFor(standing, item.Name); asked.Years == item.Years && asked.WaivedMinor == 0 {
+		item.GrossMinor = money.Min(money.Of(item.GrossMinor), money.Of(asked.GrossMinor)).Minor()
+	}
+	return item
+}
+
 // findChoices returns the references of the requests by which the customer or staff have chosen names that are due.
 // Such a request is an order for a name of a standing request, or a standing request that was ordered as it is.
 func (s *spending) findChoices(requests []*registry.PaymentRequest) map[string]bool {

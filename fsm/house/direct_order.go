@@ -1,7 +1,6 @@
 package house
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -21,18 +20,19 @@ func isOrder(p *registry.PaymentRequest) bool { return !p.EndsAt.IsZero() || p.A
 
 func isReplaced(item registry.PaymentItem) bool { return item.Withdrawal == registry.ItemReplaced }
 
-// OrderInPlaceOf returns the open order that has all the names which a standing request still asks for, or nil.
-// The customer has to pay only one of the two. It is no part of Apply.
-func OrderInPlaceOf(tx *store.ReadTx, p *registry.PaymentRequest, asked []registry.PaymentItem) *registry.PaymentRequest {
-	if isOrder(p) || len(asked) == 0 {
+// OrdersBeside returns the open orders for any of the names that a standing request still asks for. It is no part of Apply.
+func OrdersBeside(tx *store.ReadTx, p *registry.PaymentRequest, asked []registry.PaymentItem) (orders []*registry.PaymentRequest) {
+	if isOrder(p) {
 		return nil
 	}
-	hasAllNames := func(order *registry.PaymentRequest) bool {
-		return isOrder(order) && !slices.ContainsFunc(asked, func(item registry.PaymentItem) bool {
-			return !slices.ContainsFunc(order.Items, func(i registry.PaymentItem) bool { return i.Name == item.Name && isForSale(tx, order, &i) })
-		})
+	for _, item := range asked {
+		isFurtherOrder := func(other *registry.PaymentRequest) bool {
+			isKnown := slices.ContainsFunc(orders, hasReference(other.Reference))
+			return isOrder(other) && !isKnown && isForSale(tx, other, itemFor(other, item.Name))
+		}
+		orders = append(orders, tx.PaymentRequestsIf(store.RequestsFor(item.ROID), 1, isFurtherOrder)...)
 	}
-	return cmp.Or(tx.PaymentRequestsIf(store.RequestsFor(asked[0].ROID), 1, hasAllNames)...)
+	return orders
 }
 
 // findLaterOrder returns the open order that has replaced old and asks for exactly the amount, or nil.

@@ -322,6 +322,9 @@ func requestRenewal(ctx *core.Context, c *fsmpb.BillingRequest, language string)
 			return nil, core.Refuse(registry.CodeParameterRange, "period", fmt.Sprint(c.GetYears()),
 				"%s is deleted: have it restored first, and renewed for further years afterwards", name)
 		}
+		if ctx.Has(registry.LevelHolderChooses) {
+			item = WithAskedPrice(item, RequestsOfName(ctx.Read(), d))
+		}
 		items = append(items, item)
 	}
 	p, isNew := orderFor(ctx, first, items)
@@ -354,6 +357,9 @@ func order(ctx *core.Context, p *registry.PaymentRequest, isNew bool) *fsmpb.Res
 		p.Items[n].Want = max(p.Items[n].Want, registry.WantOrdered)
 	}
 	replaceOrders(ctx, p)
+	if ctx.Has(registry.LevelHolderChooses) && ctx.Tx().MoneyOf(p).Credit.IsPositive() {
+		spendWithDates(ctx, requestsOfAccount(ctx.Read(), p)) // so that the order never shows a fee that timely money spares
+	}
 	noteAsked(ctx, p, StandingOf(ctx.Read(), p).Due)
 	checkSoon(ctx, p)
 	tellToPay(ctx, p, today(ctx, "asked"))

@@ -179,6 +179,20 @@ func waitOfRefused(tx *store.ReadTx, d *registry.Domain, l, paid *line) Wait {
 // isHeld reports whether an item has had to wait for staff.
 func isHeld(item registry.PaymentItem) bool { return !item.HeldSince().IsZero() }
 
+// ChoiceWaitsOf returns the waits of all names of a request that await a choice. It includes those whose deadline is
+// still to come. It is no part of Apply.
+func ChoiceWaitsOf(tx *store.ReadTx, p *registry.PaymentRequest) []Wait {
+	waits := slices.DeleteFunc(WaitsOf(tx, p), func(w Wait) bool { return !w.HasCredit })
+	for _, item := range p.Items {
+		if !awaitsChoice(&item) || isHeld(item) || !isForSale(tx, p, &item) {
+			continue
+		}
+		d, _ := tx.Domain(item.Name) // it is for sale
+		waits = append(waits, Wait{Name: d.Name, Until: endOfWait(d, &item, moneyDays), HasCredit: true})
+	}
+	return waits
+}
+
 // WaitsOf returns what the names of a request wait for. It is no part of Apply.
 func WaitsOf(tx *store.ReadTx, p *registry.PaymentRequest) (waits []Wait) {
 	if !slices.ContainsFunc(p.Items, isHeld) {

@@ -1,6 +1,7 @@
 package mail
 
 import (
+	"slices"
 	"time"
 
 	"cadastre/fsm/billing"
@@ -22,6 +23,10 @@ type Payment struct {
 	// IsMistake is set while the request has a debt because staff had assigned a wrong payment to it.
 	IsMistake bool
 	Names     []BilledName
+	// Unordered are the names that are due too, but that the customer's order lacks.
+	Unordered []BilledName
+	// AwaitsChoice is set if what is Covered would pay for some of the names.
+	AwaitsChoice bool
 }
 
 // BilledName is one name of a Payment.
@@ -41,6 +46,7 @@ func directKinds() []kind {
 	return []kind{
 		{name: registry.NoticePayment, isAlone: true, daily: maxDailyToOthers, isCostly: true, describe: describePayment},
 		{name: registry.NoticeCredit, isAlone: true, daily: maxDailyToOthers, isCostly: true, describe: describeCredit},
+		{name: registry.NoticeChoice, isAlone: true, daily: maxDailyToOthers, isCostly: true, describe: describeChoice},
 		{name: registry.NoticeReceipt, isAlone: true, daily: maxDailyToOthers, isCostly: true, describe: describeReceipt},
 		{name: "held_names", isAlone: true, find: findHeldNames, describe: describeHeldNames},
 		{name: "fonts", find: findUnprintable, describe: describeUnprintable},
@@ -78,7 +84,54 @@ func describePayment(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 	if !found {
 		return Item{}, false
 	}
-	return s.withBill(tx, p, s.aboutRequest(tx, n, p))
+	b := invoice.BillOf(tx, p)
+	if b.IsKeptForChoice { // the customer gets the mail about the choice
+		return Item{}, false
+	}
+	item, isDue := s.withBill(tx, p, s.aboutRequest(tx, n, p))
+	order := invoice.UnpaidOrderBeside(tx, p, b)
+	if order == nil {
+		return item, isDue
+	}
+
+	// A reminder asks for the customer's order, and only mentions the names that have none.
+	due := item.Payment.Names
+	item, isDue = s.withBill(tx, order, s.aboutRequest(tx, n, p))
+	item.Payment.Unordered = slices.DeleteFunc(due, func(name BilledName) bool {
+		d, _ := tx.Domain(registry.DomainName(name.Name)) // it is on the bill
+		return len(house.RequestsOfName(tx, d)) > 1
+	})
+	return item, isDue
+}
+
+// describeChoice lists the names of the recipient that await a choice, in the currency that is the notice's subject.
+func describeChoice(s *Sender, tx *store.ReadTx, n *registry.Notice) (item Item, isDue bool) {
+	c, found := tx.AddresseeOf(n)
+	if !found {
+		return item, false
+	}
+	tx.EachPaymentRequest(store.OpenRequestsOfCustomer(tx.CustomerOf(c.ID)), func(p *registry.PaymentRequest) bool {
+		if p.Customer != c.ROID || p.Currency != n.Subject || !p.EndsAt.IsZero() || !house.IsKeptForChoice(p) {
+			return true
+		}
+		if !isDue {
+			item = s.aboutRequest(tx, n, p)
+			item.Amount = house.CreditForChoice(tx, p).FormatWithCurrency(p.Currency)
+			isDue = true
+		}
+		for _, w := range house.ChoiceWaitsOf(tx, p) {
+			name := BilledName{Name: string(w.Name), State: "expired", Until: w.Until}
+			if w.IsFinal {
+				name.State = "deleted"
+			} else if d, _ := tx.Domain(w.Name); d.ExpiresAt.After(tx.Now()) { // a name that waits exists
+				name.State = "expires"
+			}
+			item.Payment.Names = append(item.Payment.Names, name)
+			item.IsOver = item.IsOver || w.IsLastCall
+		}
+		return len(item.Payment.Names) < house.MaxRequestItems
+	})
+	return item, len(item.Payment.Names) > 0
 }
 
 // withBill adds to item what the payment request asks for at present, and reports whether anything
@@ -87,6 +140,7 @@ func (s *Sender) withBill(tx *store.ReadTx, p *registry.PaymentRequest, item Ite
 	b := invoice.BillOf(tx, p)
 	item.Reference, item.Amount, item.Until, item.Text = p.Reference, b.Due.FormatWithCurrency(p.Currency), b.PayBy, b.Note
 	item.Payment = (Payment{Payee: b.Payee, IBAN: b.IBAN, BIC: b.BIC, Link: b.Link, IsMistake: b.IsMistake})
+	item.Payment.AwaitsChoice = house.AwaitsChoice(p) && b.Due.Less(b.Price)
 	if b.Due.Less(b.Price) {
 		item.Payment.Covered = b.Price.Minus(b.Due).FormatWithCurrency(p.Currency)
 	} else if b.Due.Greater(b.Price) {

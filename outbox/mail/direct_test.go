@@ -205,3 +205,30 @@ func TestPaymentRequestNamesOneAccount(t *testing.T) {
 		})
 	}
 }
+
+func TestReminderAsksOnlyForTheOrder(t *testing.T) {
+	w := newWorld(t, billedDirectly)
+	w.billCustomers()
+	w.holder("jane", "Jane", "jane@mail.test", "one.example", "two.example")
+	has(t, w.mails(340*day, 1)[0], "A name that you no longer want needs no payment", "To choose the names that you want to keep, log in at")
+	w.must(`operator "billing_request": {"names": ["two.example"], "left_out": ["one.example"]}`)
+	order := regexp.MustCompile(`RF\d+`).FindString(w.mails(0, 1)[0].Body)
+	reminder := w.mails(27*day, 1)[0]
+	has(t, reminder, "Please pay 12.10 EUR", "Reference: "+order, "not in your order", "one.example")
+	if strings.Contains(reminder.Body, "24.20") {
+		t.Errorf("the reminder asks for both names:\n%s", reminder.Body)
+	}
+}
+
+func TestHolderIsAskedToChoose(t *testing.T) {
+	w := newWorld(t, billedDirectly)
+	w.billCustomers()
+	w.holder("jane", "Jane", "jane@mail.test", "one.example", "two.example")
+	reference := regexp.MustCompile(`RF\d+`).FindString(w.mails(340*day, 1)[0].Body)
+	w.must(`operator "billing_book": {"registrar": %q, "kind": "payment", "amount_minor": 1210}`, reference)
+	has(t, w.mails(0, 1)[0], "Please pay 12.10 EUR", "We renew none until you pay the rest or choose")
+	w.mails(27*day, 1)
+	question := w.mails(10*day, 1)[0]
+	has(t, question, "Please tell us which domain names to keep", "a credit of 12.10 EUR", "one.example", "two.example",
+		"We keep it for you until 2028-09-", "https://my.nic.example/payments/"+reference)
+}

@@ -40,6 +40,7 @@ type PaymentRequest struct {
 	Invoices    []Invoice        `json:"invoices"`
 	Held        []UnpaidName     `json:"held,omitempty" doc:"Its names that wait for staff: they have outlasted their deadline, or are paid and refused."`
 	CanCancel   bool             `json:"cancellable,omitempty" doc:"It is an unpaid order, which staff or the customer can cancel."`
+	Order       string           `json:"order,omitempty" doc:"The customer's unpaid order for some of its names. The customer is asked to pay that order instead."`
 }
 
 // RequestItem is a registry.PaymentItem as the command line and the API show it.
@@ -102,6 +103,9 @@ func (r *PaymentRequest) Remarks() (sentences []string) {
 	for _, h := range r.Held {
 		sentences = append(sentences, h.Sentence())
 	}
+	if r.Order != "" {
+		sentences = append(sentences, "The customer is asked to pay the order "+r.Order+" instead of "+r.Reference+".")
+	}
 	if r.Reserved != "" {
 		sentences = append(sentences, "Do not pay back "+r.Reserved+" "+r.Currency+" of the balance of "+r.Reference+": an order waits with that money.")
 	}
@@ -122,6 +126,9 @@ func RequestOf(tx *store.ReadTx, p *registry.PaymentRequest) PaymentRequest {
 	if r.State == RequestUnpaid {
 		r.PayBy = calendar.Day(bill.PayBy).Format(time.DateOnly)
 		r.CanCancel = house.CanCancel(tx, p)
+		if order := UnpaidOrderBeside(tx, p, bill); order != nil {
+			r.Order = order.Reference
+		}
 	}
 	for _, item := range p.Items {
 		if item.State == registry.ItemOpen && !slices.Contains(bill.Items, item) {
@@ -161,6 +168,18 @@ func (r *PaymentRequest) Names() (names []string) {
 		names = append(names, item.Name)
 	}
 	return names
+}
+
+// OffersChoice reports whether the customer may want only some of the request's names, or has to say that they want one.
+func (r *PaymentRequest) OffersChoice() bool {
+	open := 0
+	for _, item := range r.Items {
+		if item.State == string(registry.ItemOpen) && item.Operation != string(registry.OperationCreate) {
+			open++
+		}
+	}
+	isStanding := r.State == RequestUnpaid && !r.CanCancel
+	return (isStanding && open > 1) || slices.ContainsFunc(r.Held, func(h UnpaidName) bool { return h.AwaitsChoice })
 }
 
 // Booking returns the command that books a payment to the request, or a repayment. The amount is above zero for both.

@@ -1,7 +1,6 @@
 package invoice
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -98,13 +97,9 @@ func (v SiteCustomer) Bill(p *registry.PaymentRequest) *Bill { return BillOf(v.t
 // CanCancel reports whether one of the customer's requests is an order that they can cancel.
 func (v SiteCustomer) CanCancel(p *registry.PaymentRequest) bool { return house.CanCancel(v.tx, p) }
 
-// OrderInPlaceOf returns the reference of the customer's order for all the names of a request that the
-// registry has made, or "".
-func (v SiteCustomer) OrderInPlaceOf(p *registry.PaymentRequest, b *Bill) string {
-	if order := house.OrderInPlaceOf(v.tx, p, b.Items); order != nil && b.Due.IsPositive() {
-		return order.Reference
-	}
-	return ""
+// UnpaidOrderBeside returns the order that the customer is to pay instead of one of their requests, or nil.
+func (v SiteCustomer) UnpaidOrderBeside(p *registry.PaymentRequest, b *Bill) *registry.PaymentRequest {
+	return UnpaidOrderBeside(v.tx, p, b)
 }
 
 // Invoices returns the invoices and credit notes of one of the customer's requests.
@@ -139,26 +134,32 @@ func (v SiteCustomer) KeptUntil(c *registry.Contact, limit int) (until time.Time
 	return until
 }
 
-// DueRenewals returns the renewals that are due soon among the first limit names of one of the
-// customer's contacts, and that no open request has. It returns only as many as fit into one
-// payment request, all in one currency.
-func (v SiteCustomer) DueRenewals(c *registry.Contact, limit int) (items []registry.PaymentItem, currency string) {
+// Choices returns the due names of one of the customer's contacts.
+func (v SiteCustomer) Choices(c *registry.Contact) (choices []*NameChoice) {
 	if !v.actsFor(c) {
-		return nil, ""
+		return nil
 	}
-	for _, name := range v.tx.ContactUsers(c.ID, limit) {
-		d, found := v.tx.Domain(name)
-		if !found || d.Registrant.Key() != c.ID.Key() || d.Phase != registry.PhaseNone || !house.IsDueSoon(v.tx, d) || !house.IsOnPortal(v.tx, name) {
-			continue
-		}
-		if house.OpenRequestOf(v.tx, d) != nil {
-			continue
-		}
-		tld, _ := v.tx.TLD(d.TLD) // a name has its TLD
-		if due, err := v.Renewal(d, 0); err == nil && cmp.Or(currency, tld.Policy.Currency) == tld.Policy.Currency && len(items) < house.MaxRequestItems {
-			items = append(items, due)
-			currency = tld.Policy.Currency
+	for _, choice := range ChoicesOf(v.tx, c) {
+		if choice = v.limitToSite(choice); choice != nil {
+			choices = append(choices, choice)
 		}
 	}
-	return items, currency
+	return choices
+}
+
+// ChoiceOf returns the choice that has the names of one of the customer's requests, or nil.
+func (v SiteCustomer) ChoiceOf(p *registry.PaymentRequest) *NameChoice {
+	return v.limitToSite(ChoiceOf(v.tx, p))
+}
+
+// limitToSite removes from a choice the names of TLDs without the site. It returns nil if no name is left.
+func (v SiteCustomer) limitToSite(choice *NameChoice) *NameChoice {
+	if choice == nil {
+		return nil
+	}
+	choice.Names = slices.DeleteFunc(choice.Names, func(name DueName) bool { return !house.IsOnPortal(v.tx, name.Name) })
+	if len(choice.Names) == 0 {
+		return nil
+	}
+	return choice
 }

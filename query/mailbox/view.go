@@ -71,6 +71,7 @@ func (m View) Transfer(d *registry.Domain) (t *registry.Transfer, requester stri
 }
 
 // RequestToPay returns the request by which the address keeps a name, with its bill, or nil if there is none.
+// The name's order comes before a request that the registry has made, unless that request is paid.
 func (m View) RequestToPay(d *registry.Domain) (*registry.PaymentRequest, *invoice.Bill) {
 	open := house.OpenRequestOf(m.tx, d)
 	if open == nil || house.RenewalBar(d) != "" {
@@ -82,8 +83,10 @@ func (m View) RequestToPay(d *registry.Domain) (*registry.PaymentRequest, *invoi
 		return nil, nil
 	}
 	b := own.Bill(p)
-	if order, found := own.Request(own.OrderInPlaceOf(p, b)); found {
-		return order, own.Bill(order)
+	for _, order := range house.RequestsOfName(m.tx, d) {
+		if !order.EndsAt.IsZero() && b.Due.IsPositive() {
+			return order, own.Bill(order)
+		}
 	}
 	return p, b
 }

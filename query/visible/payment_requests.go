@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
 	"cadastre/query/history"
 	"cadastre/query/invoice"
@@ -26,7 +27,7 @@ const (
 	// RequestsWithCredit selects requests that have money that has bought nothing, or that lack
 	// money because a payment was taken back.
 	RequestsWithCredit = "credit"
-	// RequestsHeld selects requests with a name that is past its deadline and waits for staff.
+	// RequestsHeld selects requests with a name that waits for staff.
 	RequestsHeld = "held"
 )
 
@@ -90,6 +91,21 @@ func (v *View) PaymentRequest(reference string) (*invoice.PaymentRequest, error)
 		return nil, errNotFound("reference", reference, "there is no such payment request; see: cadastre billing requests")
 	}
 	return new(invoice.RequestOf(v.tx, p)), nil
+}
+
+// ChoiceOf returns the due names among which the customer of a request can choose.
+func (v *View) ChoiceOf(reference string) (*invoice.NameChoice, error) {
+	if p, found := v.tx.PaymentRequest(invoice.TypedPayer(reference)); found && v.seesAllTLDs() {
+		if choice := invoice.ChoiceOf(v.tx, p); choice != nil {
+			return choice, nil
+		}
+	}
+	return nil, errNotFound("reference", reference, "there is no such payment request with names that are due")
+}
+
+// OrderOfChoice returns the order for the ticked names of a choice.
+func (v *View) OrderOfChoice(choice *invoice.NameChoice, ticked []string) *fsmpb.BillingRequest {
+	return invoice.OrderOfChoice(v.tx, choice.Offered(), ticked)
 }
 
 // Invoice is like invoice.Read, but also gives a direct customer's document to staff who act on

@@ -47,13 +47,15 @@ func (d *date) UnmarshalJSON(text []byte) (err error) {
 
 type request struct {
 	Reference, State, Contact string
-	Customer                  uint64
-	PayBy                     date `json:"pay_by"`
-	Due, Balance, Reserved    amount
-	Items                     []item
-	Invoices                  []document
-	CreatedOn                 date `json:"created_on"`
-	Held                      []heldName
+	// Order is the reference of the order that the customer is to pay instead.
+	Order                  string
+	Customer               uint64
+	PayBy                  date `json:"pay_by"`
+	Due, Balance, Reserved amount
+	Items                  []item
+	Invoices               []document
+	CreatedOn              date `json:"created_on"`
+	Held                   []heldName
 }
 
 // heldName is one that waits for staff.
@@ -62,6 +64,8 @@ type heldName struct {
 	ToDo    string `json:"to_do"`
 	LastDay date   `json:"last_day"`
 	IsPaid  bool   `json:"paid"`
+	// AwaitsChoice is set if the holder's credit would pay for the name.
+	AwaitsChoice bool `json:"awaits_choice"`
 }
 
 type customer struct {

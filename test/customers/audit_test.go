@@ -23,6 +23,7 @@ func (s *story) audit() {
 	for _, p := range s.people {
 		s.auditAccount(p, withMoney, open)
 	}
+	s.noteAwaitedChoices()
 	s.auditNames()
 	s.auditPaidRequests(open)
 	s.auditLostTerms()
@@ -141,6 +142,9 @@ func (s *story) auditAccount(p *person, withMoney, open []*request) {
 		}
 		covered := price - r.Due
 		s.hold(covered >= min(0, balance), "%s asks %v for %d, which is more than its names or its own debt", r.Reference, p, r.Due)
+		if r.Order != "" { // the order counts on the same money
+			continue
+		}
 		takenOff += max(0, covered)
 		if s.hasPaidTowards(p, r) || slices.ContainsFunc(r.Held, func(h heldName) bool { return h.IsPaid }) {
 			reserved += max(0, covered)
@@ -216,10 +220,11 @@ func (s *story) auditNames() {
 			}
 			s.hold(!s.today().Before(graceEnds), "%s of %v is deleted during its grace period", text, n.holder)
 			spare := min(n.holder.spare[0], n.holder.spare[1])
-			s.hold(spare < slices.Max(s.offered["renew"]), "%s is deleted while %v has %d", text, n.holder, spare)
+			hasWaited := n.releasedOn.After(n.expires) || !s.today().Before(graceEnds.Add(moneyDays*day))
+			s.hold(spare < slices.Max(s.offered["renew"]) || hasWaited, "%s is deleted while %v has %d", text, n.holder, spare)
 		}
 		n.isDeleted = d.isDeleted()
-		waitsSince := slices.MaxFunc([]time.Time{graceEnds, n.movedOn.Add(graceDays * day), n.holder.newAmountOn, n.moneyWaitedOn}, time.Time.Compare)
+		waitsSince := slices.MaxFunc([]time.Time{graceEnds, n.movedOn.Add(graceDays * day), n.holder.newAmountOn, n.moneyWaitedOn, n.choiceAwaitedOn}, time.Time.Compare)
 		s.hold(n.isDeleted || !s.today().After(waitsSince.Add(longestWait)), "%s of %v is unpaid and still there", text, n.holder)
 	}
 }
@@ -262,6 +267,9 @@ func (s *story) auditWish(p *person, w *wish, i item, open []*request) (isOver b
 	isBooked := w.isBooked()
 	isDeleted := n != nil && n.isDeleted
 	hasMoneyBack := !p.lostMoneyOn.Before(w.readOn)
+	if n != nil && n.holder == p && n.choiceAwaitedOn.Equal(s.today()) {
+		return false // staff will ask her
+	}
 	if isDeleted && isBooked && i.Operation == "renew" && !w.isUnquoted {
 		s.auditTimelyPayer(p, w, i, open)
 	}

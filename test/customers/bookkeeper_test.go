@@ -21,7 +21,7 @@ func (s *story) keepBooks() {
 	}
 	var toDo string
 	for _, h := range s.heldNames() {
-		if !h.IsPaid { // those are for tendLocks
+		if !h.IsPaid && !h.AwaitsChoice { // those are for tendLocks and askHolders
 			toDo += h.ToDo
 		}
 	}
@@ -48,6 +48,9 @@ func (s *story) keepBooks() {
 	}
 	if isNeeded || s.chance(60) {
 		s.decide()
+	}
+	if s.backup == "" {
+		s.askHolders()
 	}
 }
 

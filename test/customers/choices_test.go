@@ -78,6 +78,48 @@ func (s *story) placeMoney(e *entry) {
 	s.decideOnPayment(e, "divide", object{"shares": shares})
 }
 
+// askHolders has staff ask the holder of each name that awaits a choice. They order the names that are paid for, and
+// release the others.
+func (s *story) askHolders() {
+	s.advance(time.Second) // a tick spends what has just been booked
+	s.noteAwaitedChoices()
+	for _, text := range sortedKeys(s.names) {
+		n := s.names[text]
+		isPaid := func(w *wish) bool { return hasName(w.items, text) }
+		if n.holder != nil && n.choiceAwaitedOn.Equal(s.today()) && slices.ContainsFunc(n.holder.wishes, isPaid) && s.awaitsChoice(text) {
+			s.MustCLI("billing", "request", text)
+			s.advance(time.Second)
+			n.chosenOn = s.today()
+			s.note("choices made with staff", n.holder, text)
+		}
+	}
+	for _, h := range s.heldNames() {
+		n := s.names[h.Name]
+		if !h.AwaitsChoice || n.holder == nil {
+			continue
+		}
+		isOpen := slices.ContainsFunc(n.holder.wishes, func(w *wish) bool { return hasName(w.items, h.Name) })
+		if !isOpen && n.choiceAwaitedOn.Equal(s.today()) && s.awaitsChoice(h.Name) && s.chance(50) {
+			s.MustCLI("billing", "release", h.Name, "--reason", "The holder does not want it")
+			n.releasedOn = s.today()
+			s.note("names released", n.holder, h.Name)
+		}
+	}
+}
+
+func (s *story) awaitsChoice(text string) bool {
+	return slices.ContainsFunc(s.heldNames(), func(h heldName) bool { return h.Name == text && h.AwaitsChoice })
+}
+
+// noteAwaitedChoices notes the names that staff see waiting for their holders' choice today.
+func (s *story) noteAwaitedChoices() {
+	for _, h := range s.heldNames() {
+		if n := s.names[h.Name]; n != nil && h.AwaitsChoice {
+			n.choiceAwaitedOn = s.today()
+		}
+	}
+}
+
 // isFor reports whether a payment quotes a request, or its payer means a part of it for that.
 func (e *entry) isFor(reference string) bool {
 	isMeant := slices.ContainsFunc(e.unquoted, func(meant share) bool { return meant.To == reference })
@@ -107,12 +149,15 @@ func (s *story) auditPaidRequests(open []*request) {
 }
 
 // auditFee requires that a restore costs more than its years only if it was asked for: since the name was due, the
-// holder has paid for a request that lists it, or staff have assigned a payment to such a request.
+// holder has paid for a request that lists it, or staff have assigned a payment to such a request or ordered the name.
 func (s *story) auditFee(p *person, reference string, sold item) {
 	if sold.Operation != "restore" || sold.Price <= amount(sold.Years)*slices.Max(s.offered["renew"]) {
 		return
 	}
 	expiry := s.terms[term{reference, sold.Name}]
+	if s.names[sold.Name].chosenOn.After(expiry) {
+		return
+	}
 	asks := func(listing string, e *entry) bool {
 		if e.mistake != nil && e.mistake.holder == p {
 			return e.mistake.request == listing && !e.mistake.madeOn.Before(expiry)

@@ -93,6 +93,8 @@ type object = map[string]any
 type answer struct {
 	status int
 	body   []byte
+	// location is where a redirect leads.
+	location string
 }
 
 func (a answer) isOK() bool { return a.status < http.StatusMultipleChoices }
@@ -122,7 +124,7 @@ func (n *node) read(response *http.Response, err error) answer {
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
 	n.require(err)
-	return answer{response.StatusCode, body}
+	return answer{response.StatusCode, body, response.Header.Get("Location")}
 }
 
 func (n *node) call(line string, body object) answer { return n.callAs("", line, body) }

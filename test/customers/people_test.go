@@ -63,6 +63,9 @@ type name struct {
 	movedOn time.Time
 	// moneyWaitedOn is the last day on which a payment that may be for it waited for staff.
 	moneyWaitedOn time.Time
+	// choiceAwaitedOn is the last day on which it waited for its holder's choice. Staff last ordered it
+	// on chosenOn, and last released it on releasedOn.
+	choiceAwaitedOn, chosenOn, releasedOn time.Time
 	// isLost is set if it was registered after the backup.
 	isLost bool
 }

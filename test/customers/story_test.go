@@ -31,7 +31,7 @@ var (
 	eventsOfDefaultRun = []string{
 		"returns after " + registryLock, "returns after " + updateStatus, "timely payments booked under a lock", "locked names kept past their purge",
 		"CSV files of the main account", "empty CSV files of the old account", "files that found their account", "files refused without their account",
-		"wrong assignments", "debts left", "debts cancelled", "sums with one reference", "restores paid without their reference",
+		"wrong assignments", "debts left", "debts cancelled", "sums with one reference", "choices made with staff",
 		"lost sales repeated", "names given up", "waits: " + surplusDoubt, "surpluses that paid the other requests", "fees that were asked for",
 		"payments left for months", "names kept while their money waits",
 	}
@@ -132,7 +132,8 @@ func TestStoryDirectCustomers(t *testing.T) {
 	}
 }
 
-func newStory(t *testing.T, program string, seed uint64) *story {
+// newRegistry returns a story without people, whose registry bills customers.
+func newRegistry(t *testing.T, program string, seed uint64) *story {
 	s := &story{
 		random: rand.New(rand.NewPCG(seed, 0)), currency: []currency{{"EUR", 2, 100}, {"KWD", 3, 333}, {"JPY", 0, 157}}[seed%3], zone: []string{"UTC", "Europe/Amsterdam"}[seed%2],
 		counts: map[string]int{}, offered: map[string][]amount{}, rates: []taxRate{{permille: 210}},
@@ -152,6 +153,11 @@ func newStory(t *testing.T, program string, seed uint64) *story {
 		s.MustCLI("billing", "details", id, "--street", "Main Street 1", "--city", "Utrecht", "--country", "NL")
 	}
 	s.registrarReference, s.registrarOpening = referenceIn(s.MustCLI("billing", "details", registrar)), s.balanceOf(registrar)
+	return s
+}
+
+func newStory(t *testing.T, program string, seed uint64) *story {
+	s := newRegistry(t, program, seed)
 	for n := range 12 {
 		s.people = append(s.people, s.newPerson(n))
 	}

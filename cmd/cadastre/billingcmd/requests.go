@@ -42,7 +42,7 @@ func newRequestsCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&request.Show, "show", "",
-		"open, overdue (a name has expired, or a payment was taken back), held (a name waits for the books), or credit (money is left or owed)")
+		"open, overdue (a name has expired, or a payment was taken back), held (a name waits for the books or for a choice), or credit (money is left or owed)")
 	cmd.Flags().StringVar(&request.Contact, "contact", "", "all requests of this registrant, the newest first")
 	return cmd
 }

@@ -67,9 +67,10 @@ func newReleaseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
 		Use:   "release NAME...",
-		Short: "Let unpaid names leave redemption although the books are behind",
-		Long: `For names that wait for a statement which will never come: see "billing requests --show held".
-Once they have left redemption, nothing brings them back, and a payment that turns up is only credit.`,
+		Short: "Let names go that wait for the books, or for their holder's choice",
+		Long: `For names that wait for a statement which will never come, or that their holder does not want: see "billing requests --show held".
+A released name is deleted, or leaves redemption, at its next deadline. If it has waited already, that is within a week.
+Once it has left redemption, nothing brings it back, and a payment that turns up is only credit.`,
 		Example: "  cadastre billing release bakery.example --reason 'The bank confirms that nothing came'",
 		Args:    cobra.MinimumNArgs(1),
 	}
@@ -84,7 +85,7 @@ Once they have left redemption, nothing brings them back, and a payment that tur
 				return err
 			}
 			return a.PrintResult(releaseDocument{Names: command.GetBillingRelease().GetNames()},
-				"The names no longer wait for the books, and leave redemption within a week.")
+				"The names no longer wait. Each is deleted, or leaves redemption, at its next deadline.")
 		})
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the audit log")
