@@ -159,7 +159,7 @@ var metricRules = []metricRule{
 		by: []string{"needs"}, op: ">", limit: 0, about: "cluster",
 		text: "names of direct customers that wait for {needs}: {value}", command: "cadastre billing requests --show held",
 		background: "Their holders may have paid. The held requests show what the bookkeeper has to do.",
-		manual:     `docs/staff/direct-customers.md, "When names wait for you"`},
+		manual:     `docs/staff/customers-money.md, "When names wait for you"`},
 	{alert: "CadastreNamesWithoutHolder", urgency: Soon, series: []string{"cadastre_billing_names_without_holder"}, op: ">", limit: 0,
 		about: "cluster", text: "names that are due and have no holder to ask for payment: {value}", command: "cadastre billing status",
 		background: "They are kept, unpaid, until staff act.", manual: `docs/staff/direct-customers.md, "When names wait for you"`},

@@ -498,7 +498,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "cluster: names of direct customers that wait for {{ $labels.needs }}: {{ $value | printf \"%.0f\" }}"
-          description: "Their holders may have paid. The held requests show what the bookkeeper has to do. Run `cadastre billing requests --show held`. See docs/staff/direct-customers.md, \"When names wait for you\"."
+          description: "Their holders may have paid. The held requests show what the bookkeeper has to do. Run `cadastre billing requests --show held`. See docs/staff/customers-money.md, \"When names wait for you\"."
 
       - alert: CadastreNamesWithoutHolder
         expr: max by (job) (cadastre_billing_names_without_holder) > 0

@@ -326,6 +326,18 @@ func noteChosen(item *registry.PaymentItem) {
 	}
 }
 
+// giveTimeToPay gives the customer warningTime to pay an order for names that were kept for their choice. The
+// credit may buy only some of the names, and then no longer keeps the others.
+func giveTimeToPay(ctx *core.Context, items []registry.PaymentItem) {
+	for _, item := range items {
+		d, _ := ctx.Tx().Domain(item.Name) // it has just been priced
+		if standing := standingRequest(ctx, d); standing != nil && IsKeptForChoice(standing) {
+			standing.AskedAt = ctx.Now()
+			ctx.Tx().PutPaymentRequest(standing)
+		}
+	}
+}
+
 // dropEarlierChoice ends the unpaid orders for the names that a new choice p leaves out. Nothing records that they
 // were left out, so they stay on their standing requests and get their reminders.
 func dropEarlierChoice(ctx *core.Context, p *registry.PaymentRequest, leftOut []string) {

@@ -148,6 +148,23 @@ func TestMoneyThatAwaitsAChoiceBuysNoOtherName(t *testing.T) {
 	s.wantAwaited("one 2027-07-29, two 2027-07-29")
 }
 
+func TestLateChoiceOfBothNamesLeavesAWeekToPay(t *testing.T) {
+	s, _ := halfPaidShop(t)
+	s.passTo("2027-11-01")
+	order := s.orders(`"names": ["one.example", "two.example"]`)
+	s.wantName("one", "2028")
+	s.wantPayBy(order, "2027-11-08")
+	s.passTo("2027-11-07")
+	s.paidOn("2027-11-07", 7260, order)
+	s.wantName("two", "2028")
+}
+
+func TestChoiceKeepsThePriceThatWasAsked(t *testing.T) {
+	s, _ := halfPaidShop(t)
+	s.changePolicy(func(p *registry.TLDPolicy) { p.DirectRenewPriceMinor = 1500 })
+	s.wantRequest(s.asks("two"), "done due 0.00 left 0.00, 10.00+2.10")
+}
+
 func TestPayingTheRestEndsTheWait(t *testing.T) {
 	s, request := halfPaidShop(t)
 	s.passTo("2027-03-01")

@@ -327,6 +327,7 @@ func requestRenewal(ctx *core.Context, c *fsmpb.BillingRequest, language string)
 		}
 		items = append(items, item)
 	}
+	giveTimeToPay(ctx, items)
 	p, isNew := orderFor(ctx, first, items)
 	for _, item := range items {
 		hasLimit := isNew && !ctx.Has(registry.LevelOneOrder)

@@ -64,6 +64,7 @@ func waiveFees(lines []*line) {
 			l.WaivedMinor = money.Of(l.WaivedMinor).Plus(fee).Minor()
 			l.GrossMinor = l.price().Minus(fee).Minor()
 			l.FeeMinor = 0
+			noteChosen(l.PaymentItem)
 			l.Want = max(l.Want, registry.WantOrdered)
 		}
 	}

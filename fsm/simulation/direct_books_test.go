@@ -90,6 +90,7 @@ func (b *books) redemptionEnded(e *event, t *touch) {
 		t.old.Phase != registry.PhaseRedemption || t.next.Phase != registry.PhasePendingDelete {
 		return
 	}
+	b.requireCreditHadItsYear(e, t.old)
 	p := e.waitingRestore(t.old)
 	if p == nil || !p.EndsAt.IsZero() {
 		return

@@ -159,7 +159,7 @@ func (b *books) lapsedAfterWaiting(e *event, d *registry.Domain) {
 	customer, currency := e.tx.CustomerOf(d.Registrant), e.is.policyOf(d.Name).Currency
 	free := e.tx.AccountBalance(store.CreditAccount(customer), currency).Minor()
 	var price int64
-	var isWarned, wasTried bool
+	var isWarned, wasTried, hasAwaitedChoice bool
 	for _, p := range e.tx.PaymentRequests(store.RequestsOfCustomer(customer), math.MaxInt) {
 		for _, i := range p.Items {
 			switch {
@@ -168,11 +168,12 @@ func (b *books) lapsedAfterWaiting(e *event, d *registry.Domain) {
 				free = registry.Sum(free, -i.GrossMinor)
 			case i.ROID == d.ROID && i.Operation == registry.OperationRenew && i.ExpiresAt.Equal(d.ExpiresAt) && p.EndsAt.IsZero():
 				price, wasTried = i.GrossMinor, i.DaysWaited >= 14 && i.Want != registry.WantUnknown
+				hasAwaitedChoice = e.letsHolderChoose() && (i.DaysWaited >= 180 || i.IsReleased)
 				isWarned = !p.AskedAt.AddDate(0, 0, 7).After(e.is.now) || allowed("fifth new amount", i.Warnings == 4)
 			}
 		}
 	}
-	b.require(e, registry.IsLess(free, price) || allowed("refused renewal from credit", wasTried), directSales,
+	b.require(e, registry.IsLess(free, price) || hasAwaitedChoice || allowed("refused renewal from credit", wasTried), directSales,
 		"%s costs %d and was deleted, although its holder has %d", d.Name, price, free)
 	isLate := func(p *registry.PaymentRequest) bool { return p.EndsAt.IsZero() && p.CreatedAt.After(d.ExpiresAt) }
 	if allowed("fourth late holder", price != 0 && len(e.tx.PaymentRequestsIf(store.PastRequestsFor(d.ROID), math.MaxInt, isLate)) > 3) {
@@ -184,5 +185,5 @@ func (b *books) lapsedAfterWaiting(e *event, d *registry.Domain) {
 	isKnown := slices.ContainsFunc(e.tx.AllBankBalances(), func(day store.BankBalances) bool {
 		return day.Currency == currency && day.Day.After(e.tx.Calendar().Day(renewal.endsAt))
 	})
-	b.require(e, isKnown || over >= 14*day, directSales, "%s was deleted %v after its deadline, and no statement reaches past that", d.Name, over)
+	b.require(e, isKnown || over >= 14*day || e.wasReleased(d), directSales, "%s was deleted %v after its deadline, and no statement reaches past that", d.Name, over)
 }

@@ -118,6 +118,8 @@ func (g *dice) renewalFor(id registry.ContactID) *fsmpb.BillingRequest {
 	for _, d := range g.domains.rows {
 		if d.Registrant == id && g.policyOf(d.Name).DirectEnabled && (len(c.GetNames()) == 0 || g.oneIn(2)) {
 			c.Names = append(c.Names, string(d.Name))
+		} else if d.Registrant == id && g.level >= registry.LevelHolderChooses {
+			c.LeftOut = append(c.LeftOut, string(d.Name))
 		}
 	}
 	return c

@@ -153,6 +153,9 @@ func (b *books) paidNames(e *event) {
 		if !found || !offer.free.IsPositive() {
 			continue
 		}
+		if e.letsHolderChoose() && offer.item.Want < registry.WantPaid && (offer.item.IsReleased || e.wasReleased(d) || isListedForChoice(e, offer)) {
+			continue
+		}
 		isTimely := offer.lastPaidOn.Before(e.tx.Calendar().Day(r.lapsedAt)) && !offer.free.Less(r.dearestRenewal(d, price.Minus(fee)))
 		b.require(e, !isTimely || fee.IsZero(), paidNames, "%s was paid in time, and its holder is asked for a fee", d.Name)
 
@@ -169,6 +172,31 @@ func (b *books) paidNames(e *event) {
 		b.require(e, offer.item.Refusal == 0 || offer.item.IsReleased || len(fsmhouse.WaitsOf(e.tx, offer.request)) > 0, paidNames,
 			"the restore of %s is paid and refused, and staff are not told", d.Name)
 	}
+}
+
+func (e *event) letsHolderChoose() bool { return e.tx.FeatureLevel() >= registry.LevelHolderChooses }
+
+func isListedForChoice(e *event, offer restoreOffer) bool {
+	return slices.ContainsFunc(fsmhouse.WaitsOf(e.tx, offer.request), func(w fsmhouse.Wait) bool { return w.HasCredit })
+}
+
+// wasReleased reports whether staff have released a name in its present term.
+func (e *event) wasReleased(d *registry.Domain) bool {
+	isReleased := func(item registry.PaymentItem) bool {
+		return item.ROID == d.ROID && item.ExpiresAt.Equal(d.ExpiresAt) && item.IsReleased
+	}
+	hasReleased := func(p *registry.PaymentRequest) bool { return slices.ContainsFunc(p.Items, isReleased) }
+	return len(e.tx.PaymentRequestsIf(store.PastRequestsFor(d.ROID), 1, hasReleased)) > 0
+}
+
+// requireCreditHadItsYear requires that a name leaves redemption within a year only if its holder's credit does not cover it.
+func (b *books) requireCreditHadItsYear(e *event, d *registry.Domain) {
+	offer, found := e.restoreOfferFor(d)
+	if !found || !e.letsHolderChoose() || e.wasReleased(d) || offer.free.Less(money.Of(offer.item.GrossMinor)) {
+		return
+	}
+	hadItsYear := !e.is.now.Before(b.names[d.ROID].lapsedAt.AddDate(1, 0, 0))
+	b.require(e, hadItsYear && !offer.item.LastCallAt.IsZero(), paidNames, "%s has left redemption, although its holder's credit covers it", d.Name)
 }
 
 // dearestRenewal returns the highest price that was asked for the present term of a name, and at least the given one.
@@ -192,6 +220,7 @@ func (b *books) restoreSold(e *event, row *store.LedgerRow) {
 		return
 	}
 	b.require(e, !e.paysFeesOnlyIfAsked() || row.Amount.IsZero(), paidNames, "credit has paid the fee for %s unasked", row.Object)
+	b.require(e, !e.letsHolderChoose() || p.Items[0].Want != registry.WantUnknown, paidNames, "credit has restored %s unasked", row.Object)
 	arrived, _ := e.moneySince(p)
 	b.require(e, !arrived.Less(row.Amount), paidNames, "older credit has paid the fee for %s unasked", row.Object)
 }

@@ -25,7 +25,7 @@ type Payment struct {
 	Names     []BilledName
 	// Unordered are the names that are due too, but that the customer's order lacks.
 	Unordered []BilledName
-	// AwaitsChoice is set if what is Covered would pay for some of the names.
+	// AwaitsChoice is set if the customer's credit would pay for a name, and waits for their choice.
 	AwaitsChoice bool
 }
 
@@ -140,7 +140,7 @@ func (s *Sender) withBill(tx *store.ReadTx, p *registry.PaymentRequest, item Ite
 	b := invoice.BillOf(tx, p)
 	item.Reference, item.Amount, item.Until, item.Text = p.Reference, b.Due.FormatWithCurrency(p.Currency), b.PayBy, b.Note
 	item.Payment = (Payment{Payee: b.Payee, IBAN: b.IBAN, BIC: b.BIC, Link: b.Link, IsMistake: b.IsMistake})
-	item.Payment.AwaitsChoice = house.AwaitsChoice(p) && b.Due.Less(b.Price)
+	item.Payment.AwaitsChoice = house.AwaitsChoice(p)
 	if b.Due.Less(b.Price) {
 		item.Payment.Covered = b.Price.Minus(b.Due).FormatWithCurrency(p.Currency)
 	} else if b.Due.Greater(b.Price) {

@@ -226,7 +226,7 @@ func TestHolderIsAskedToChoose(t *testing.T) {
 	w.holder("jane", "Jane", "jane@mail.test", "one.example", "two.example")
 	reference := regexp.MustCompile(`RF\d+`).FindString(w.mails(340*day, 1)[0].Body)
 	w.must(`operator "billing_book": {"registrar": %q, "kind": "payment", "amount_minor": 1210}`, reference)
-	has(t, w.mails(0, 1)[0], "Please pay 12.10 EUR", "We renew none until you pay the rest or choose")
+	has(t, w.mails(0, 1)[0], "Please pay 12.10 EUR", "We renew nothing until you pay the request, or choose")
 	w.mails(27*day, 1)
 	question := w.mails(10*day, 1)[0]
 	has(t, question, "Please tell us which domain names to keep", "a credit of 12.10 EUR", "one.example", "two.example",

@@ -37,6 +37,9 @@ func (c *checker) paymentRequests() {
 			if item.Withdrawal == registry.ItemCancelled && item.State != registry.ItemVoid {
 				c.problem(WrongStatus, object, "the order for %s was cancelled, but is not void", item.Name)
 			}
+			if item.Operation == registry.OperationCreate && !item.ChoiceAwaitedAt.IsZero() {
+				c.problem(WrongStatus, object, "the new name %s awaits a choice, which only a registered name can", item.Name)
+			}
 			isSame := func(line registry.PaymentItem) bool {
 				return line.Name == item.Name && line.GrossMinor == item.GrossMinor
 			}

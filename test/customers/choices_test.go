@@ -99,7 +99,7 @@ func (s *story) askHolders() {
 			continue
 		}
 		isOpen := slices.ContainsFunc(n.holder.wishes, func(w *wish) bool { return hasName(w.items, h.Name) })
-		if !isOpen && n.choiceAwaitedOn.Equal(s.today()) && s.awaitsChoice(h.Name) && s.chance(50) {
+		if !isOpen && n.choiceAwaitedOn.Equal(s.today()) && s.awaitsChoice(h.Name) && s.today().Day()%2 == 0 {
 			s.MustCLI("billing", "release", h.Name, "--reason", "The holder does not want it")
 			n.releasedOn = s.today()
 			s.note("names released", n.holder, h.Name)

@@ -1,6 +1,7 @@
 package customers
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -42,8 +43,8 @@ type choosing struct {
 	// credit is each person's unspent money at the last audit, and lastReference what their bank remembers.
 	credit        map[*person]amount
 	lastReference map[*person]string
-	// hasWaited has the payments that waited for staff, or left a name waiting.
-	hasWaited map[*entry]bool
+	// waits has the event under which a payment is counted if it has waited for staff, or has left a name waiting.
+	waits map[*entry]string
 }
 
 // fate is what has happened to a name in its present term.
@@ -69,7 +70,8 @@ func TestStoryCustomersChoose(t *testing.T) {
 	var mu sync.Mutex
 	total := map[string]int{}
 	t.Cleanup(func() { // after the parallel stories
-		t.Logf("%d of %d payments waited, or left a name waiting; %v", total["payments that waited"], total["payment"], total)
+		t.Logf("of %d payments, %d waited for staff, and %d others left a name waiting; %v",
+			total["payment"], total["payments that waited"], total["payments whose names waited"], total)
 		for _, needed := range []string{"pays less", "chooses on the site", "reuses a reference", "names that await a choice"} {
 			if total[needed] == 0 {
 				t.Errorf("no story had %s", needed)
@@ -93,7 +95,7 @@ func TestStoryCustomersChoose(t *testing.T) {
 func newChoosing(t *testing.T, program string, seed uint64) *choosing {
 	s := &choosing{
 		story: newRegistry(t, program, seed), answers: map[*person]bool{}, fates: map[string]*fate{},
-		credit: map[*person]amount{}, lastReference: map[*person]string{}, hasWaited: map[*entry]bool{},
+		credit: map[*person]amount{}, lastReference: map[*person]string{}, waits: map[*entry]string{},
 	}
 	if seed%2 == 0 {
 		s.staffReturnOn = s.today().Add((150 + neglectDays) * day) // the first deadlines have passed after 150 days
@@ -134,7 +136,9 @@ func (s *choosing) play() {
 		s.readRequests()
 		s.answerQuestions()
 	}
-	s.counts["payments that waited"] = len(s.hasWaited)
+	for _, event := range s.waits {
+		s.counts[event]++
+	}
 	s.MustCLI("check")
 }
 
@@ -232,7 +236,7 @@ func (s *choosing) answerQuestions() {
 		if e.state != "waiting" {
 			continue
 		}
-		s.hasWaited[e] = true
+		s.waits[e] = "payments that waited"
 		if isStaffThere {
 			s.decideOnPayment(e, "assign", object{"registrar": e.request})
 		}
@@ -245,7 +249,7 @@ func (s *choosing) answerQuestions() {
 			waiting[p] = append(waiting[p], item{Name: h.Name})
 			s.counts["names that await a choice"]++
 			if e := s.fates[h.Name].payment; e != nil {
-				s.hasWaited[e] = true
+				s.waits[e] = cmp.Or(s.waits[e], "payments whose names waited")
 			}
 		}
 	}
@@ -398,6 +402,8 @@ func (s *choosing) auditPurge(text string, n *name) {
 	case isCovered && !f.isReleased:
 		s.note("names purged after their year", text, p)
 	case f.payment != nil && f.payment.amount >= s.prices["renew"]:
+		// A reused reference asks for other names, and the registry cannot know that the payer did not mean those.
+		s.hold(s.requests[f.payment.text] != nil && f.payment.text != f.payment.request, "%v has paid for %s, and lost it", p, text)
 		s.note("paid names lost", text, p)
 	default:
 		s.note("unpaid names purged", text, p)
