@@ -82,8 +82,8 @@ func TestReturnIsTakenOnce(t *testing.T) {
 	}
 }
 
-func TestSplitPaymentIsNotAssignedWhole(t *testing.T) {
-	w := newBooks(t, registry.MaxFeatureLevel)
+func TestSplitPaymentIsNotAssignedWholeAtLevel12(t *testing.T) {
+	w := newBooks(t, registry.LevelNoGuessedParts-1)
 	w.mustImport(statementOf(0, bankEntry{yesterday, "B-3", []transfer{{minor: 900, to: regA}}}), bankfile.Options{})
 	w.must(w.byHand(regA, 100, "", "")) // before the dismissal, so no part of it
 	w.must(w.assign(1, "", 0))
@@ -194,12 +194,29 @@ func TestReferenceOfADismissedCopyIsNotNew(t *testing.T) {
 	w.wantPaid(500)
 }
 
-func TestDismissedPaymentThatWasBookedWhole(t *testing.T) {
-	w := newBooks(t, registry.MaxFeatureLevel)
+func TestDismissedPaymentThatWasBookedWholeAtLevel12(t *testing.T) {
+	w := newBooks(t, registry.LevelNoGuessedParts-1)
 	w.mustImport(statementOf(0, bankEntry{yesterday, "B-3", []transfer{{minor: 900, to: regA}}}), bankfile.Options{})
 	w.must(w.assign(1, "", 0))
 	w.must(w.byHand(regB, 900, "", ""))
 	wantRefusal(t, w.assign(1, regA, 0), "as ledger row 1;")
+}
+
+func TestBookingByHandIsNoPartOfADismissedCopy(t *testing.T) {
+	for _, level := range []uint32{registry.LevelNoGuessedParts - 1, registry.LevelNoGuessedParts} {
+		w := newBooks(t, level)
+		entries := []bankEntry{{yesterday, "", []transfer{{minor: 777, to: regA}}}}
+		w.mustImport(statementOf(0, entries...), bankfile.Options{})
+		w.mustImport(tableOf(0, entries, false, false))
+		w.must(w.assign(2, "", 0))
+		w.must(w.byHand(regB, 10, "", ""))
+		if level < registry.LevelNoGuessedParts {
+			wantRefusal(t, w.assign(1, regA, 0), "as ledger row 1;")
+			w.must(w.do("feature_level_raise", `"level": %d`, registry.LevelNoGuessedParts))
+		}
+		w.must(w.assign(1, regA, 0))
+		w.wantPaid(787)
+	}
 }
 
 func TestReturnWeeksAfterTheReversal(t *testing.T) {

@@ -80,10 +80,7 @@ func dismiss(ctx *core.Context, p *store.BankPayment) error {
 		return core.Refuse(registry.CodeObjectExists, "payment", fmt.Sprint(p.Number), "it is already dismissed")
 	}
 	p.State = store.BankDismissed
-	if ctx.Has(registry.LevelPaymentIdentity) {
-		p.DismissedAt = ctx.Now()
-		p.DismissedAfter = ctx.Tx().LedgerLength()
-	}
+	noteDismissalAtLevel12(ctx, p)
 	return nil
 }
 
@@ -139,13 +136,19 @@ func requireNotForCustomer(ctx *core.Context, p *store.BankPayment, to *registry
 	if quoted, found := ctx.Tx().PaymentRequest(p.Request); found && quoted.Currency == p.Currency {
 		return errQuotesRequest(p, to.ID)
 	}
-	isBilled := func(tld *registry.TLD) bool { return tld.Policy.DirectEnabled && tld.Policy.Currency == p.Currency }
-	if p.Amount.IsNegative() || !slices.ContainsFunc(ctx.Tx().TLDs(), isBilled) {
+	if !MayBeFromCustomer(ctx.Read(), p) {
 		return nil
 	}
 	return core.Refuse(registry.CodeParameterPolicy, "registrar", string(to.ID),
 		"there the payment would buy no name; give the customer's reference or domain name; "+
 			"if it is for no billed name, dismiss it and book it with: cadastre registrar set %s --deposit", to.ID)
+}
+
+// MayBeFromCustomer reports whether a payment brings money in a currency in which direct customers
+// are billed. Such a payment cannot be assigned to the house registrar.
+func MayBeFromCustomer(tx *store.ReadTx, p *store.BankPayment) bool {
+	isBilled := func(tld *registry.TLD) bool { return tld.Policy.DirectEnabled && tld.Policy.Currency == p.Currency }
+	return !p.Amount.IsNegative() && slices.ContainsFunc(tx.TLDs(), isBilled)
 }
 
 func errQuotesRequest(p *store.BankPayment, house registry.RegistrarID) error {

@@ -222,27 +222,6 @@ func PaidIn(row *store.LedgerRow) money.Amount {
 	return row.Amount
 }
 
-// parts returns the first rows that may be a dismissed payment or its parts. These are the rows that
-// staff booked by hand, to any registrar, in the days after they dismissed the payment.
-func (t *Twins) parts(p *store.BankPayment) (rows []uint64) {
-	if p.State != store.BankDismissed || p.DismissedAt.IsZero() {
-		return nil
-	}
-	t.tx.AccountRowsAfter(store.AccountBank, p.DismissedAfter, func(row *store.LedgerRow) bool {
-		if row.At.After(p.DismissedAt.AddDate(0, 0, handDays)) {
-			return false
-		}
-		id := row.Payer()
-		amount := PaidIn(row)
-		isPart := row.Kind == store.LedgerDeposit && amount.IsBetween(money.Min(money.Amount{}, p.Amount), p.Amount.AtLeastZero())
-		if isPart && mayBeOfDay(row, p.Day) && t.tx.IsHandPayment(id, p.Currency, amount, row.Number) && t.stands(row.Number) {
-			rows = append(rows, row.Number)
-		}
-		return len(rows) < maxTwinRows
-	})
-	return rows
-}
-
 // stands reports whether a ledger row has not been reversed.
 func (t *Twins) stands(row uint64) bool {
 	_, isReversed := t.tx.ReversalOf(row)
@@ -255,11 +234,11 @@ func (t *Twins) BookedRows(p *store.BankPayment, id registry.RegistrarID) []uint
 	if !t.isStrict || p.State == store.BankBooked {
 		return nil
 	}
-	rows := append(t.byHand(p, id), t.parts(p)...)
+	rows := append(t.byHand(p, id), t.guessPartsAtLevel12(p)...)
 	near := t.near(p)
 	from, err := payerNamed(t.tx, nil, string(id))
 	if p.IsByHand { // such a payment is compared as it was when it was reported
-		rows = t.parts(p)
+		rows = t.guessPartsAtLevel12(p)
 		near = nil
 		if err == nil {
 			rows = append(rows, handPaymentOf(p).twins(t.tx, from)...)
@@ -271,7 +250,7 @@ func (t *Twins) BookedRows(p *store.BankPayment, id registry.RegistrarID) []uint
 		isTwin := t.areTwins(p, other)
 		if other.Row == 0 {
 			if isTwin {
-				rows = append(rows, t.parts(other)...)
+				rows = append(rows, t.guessPartsAtLevel12(other)...)
 			}
 			continue
 		}
