@@ -28,6 +28,8 @@ func (s *Service) writeBilling(ctx context.Context, req *clusterpb.BillingReques
 	switch r.What {
 	case invoice.WhatImport:
 		answer = func(tx *store.ReadTx) (any, error) { return invoice.PlanImport(tx, req.GetStatement()) }
+	case invoice.WhatImported:
+		answer = func(tx *store.ReadTx) (any, error) { return invoice.FindImportedRows(tx, req.GetStatement()) }
 	case invoice.WhatPayment:
 		number, _ := strconv.ParseUint(r.Number, 10, 64) // no payment has the number 0
 		answer = func(tx *store.ReadTx) (any, error) { return s.visibleTo(ctx, tx).Payment(number) }

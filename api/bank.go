@@ -8,6 +8,7 @@ import (
 	"cadastre/admin/bankfile"
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/streams"
 	"cadastre/query/invoice"
@@ -73,6 +74,13 @@ func (in *bankStatementInput) plan(c *call) (file *bankfile.File, plan *invoice.
 	file, err = bankfile.Read(content, bankfile.Options{
 		Encoding: in.Encoding, Columns: in.Columns, Currency: in.Currency, DateOrder: in.DateOrder, Opening: in.Opening, Closing: in.Closing, Unchecked: in.Unchecked,
 		DecimalMark: in.DecimalMark, Account: in.Account, ClosingDay: in.ClosingDay, Last: func() store.BankLayout { return last },
+		Imported: func(statement *fsmpb.BillingImport) (rows *billing.ImportedRows) {
+			_ = c.view(func(tx *store.ReadTx) (err error) { // the plan meets the same failure, and reports it
+				rows, err = invoice.FindImportedRows(tx, statement)
+				return err
+			})
+			return rows
+		},
 	})
 	if err == nil {
 		err = c.view(func(tx *store.ReadTx) (err error) { plan, err = invoice.PlanImport(tx, file.Import); return err })

@@ -5,9 +5,11 @@ import (
 	"unicode/utf8"
 
 	"cadastre/admin/bankfile"
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/textfile"
 	"cadastre/query/invoice"
+	"cadastre/query/visible"
 	"cadastre/registry"
 )
 
@@ -39,7 +41,7 @@ func importStatement(req *request) (*change, error) {
 
 // planStatement previews the import of the uploaded file. t is nil unless that may be a table.
 func (req *request) planStatement(t *bankTable) (*plan, error) {
-	o := bankfile.Options{Encoding: req.value("encoding"), Decode: textfile.ChosenReader, Account: req.value("account")}
+	o := bankfile.Options{Encoding: req.value("encoding"), Decode: textfile.ChosenReader, Account: req.value("account"), Imported: req.findImportedRows}
 	line := append([]string{"billing", "import", "FILE"}, req.filledFlags("account", "encoding")...)
 	if t != nil {
 		if t.awaitsEntries() {
@@ -75,4 +77,13 @@ func (req *request) planStatement(t *bankTable) (*plan, error) {
 		return &outcome{Message: invoice.CountsOf(result).Summary()}, err
 	}
 	return p, nil
+}
+
+// findImportedRows returns what is stored of the days of a CSV file, or nil if that cannot be told.
+func (req *request) findImportedRows(c *fsmpb.BillingImport) (rows *billing.ImportedRows) {
+	_ = req.readVisible(func(v *visible.View) (err error) { // the preview meets the same failure, and reports it
+		rows, err = v.FindImportedRows(c)
+		return err
+	})
+	return rows
 }

@@ -54,6 +54,9 @@ type Options struct {
 	// Last, if set, returns the layout with which the last table (CSV file) was read. It is called
 	// only for a table whose columns are neither given in Columns nor recognised.
 	Last func() store.BankLayout
+	// Imported, if set, returns what the registry has of the days of a table, or nil if it cannot
+	// tell. Without it, a row that was imported in another way waits as a possible duplicate.
+	Imported func(*fsmpb.BillingImport) *billing.ImportedRows
 	// Opening and Closing are the balances before and after the file.
 	Opening, Closing string
 	// ClosingDay is the day of the Closing balance. If it is empty, a table ends on the day of its
@@ -147,7 +150,9 @@ func (f *File) read(content []byte, o Options) error {
 		return fmt.Errorf("the file has more than %d bytes: export a shorter period", MaxBytes)
 	}
 	text, err := decode(content, o)
-	switch start := strings.TrimSpace(text); {
+	start := strings.TrimSpace(text)
+	isTable := !strings.HasPrefix(start, "<")
+	switch {
 	case err != nil:
 		return err
 	case start == "" && o.ClosingDay == "":
@@ -156,7 +161,7 @@ func (f *File) read(content []byte, o Options) error {
 		return fmt.Errorf("the account %.40q is no IBAN or account number", o.Account)
 	case start == "": // A bank that writes no headings exports an empty file for an account without payments.
 		err = f.readEmpty(o)
-	case !strings.HasPrefix(start, "<"):
+	case isTable:
 		err = f.readWithLayout(text, o)
 	case len(o.Columns) > 0 || o.Currency+o.DateOrder+o.DecimalMark+o.Opening+o.Closing+o.ClosingDay != "" || o.Unchecked:
 		return errors.New("columns, currency, order of dates, decimal mark and balances are for CSV files, and this is XML: leave them out")
@@ -167,7 +172,13 @@ func (f *File) read(content []byte, o Options) error {
 		return err
 	}
 	f.Import.Payments = identify(f.payments)
-	return fsm.Lookup(&fsmpb.Command{Body: &fsmpb.Command_BillingImport{BillingImport: f.Import}}).Validate()
+	if err := fsm.Lookup(&fsmpb.Command{Body: &fsmpb.Command_BillingImport{BillingImport: f.Import}}).Validate(); err != nil {
+		return err
+	}
+	if isTable && o.Imported != nil {
+		f.adoptStoredIDs(o.Imported(f.Import))
+	}
+	return nil
 }
 
 // readWithLayout reads a table. If the table cannot be opened without a list of columns, it tries

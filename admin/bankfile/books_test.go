@@ -163,6 +163,10 @@ func (w *books) apply(c *fsmpb.Command) error {
 // plan does what the command line does before it sends an import.
 func (w *books) plan(text string, o bankfile.Options) (plan *invoice.ImportPlan, command *fsmpb.Command, err error) {
 	w.T.Helper()
+	o.Imported = func(c *fsmpb.BillingImport) (rows *billing.ImportedRows) {
+		w.View(func(tx *store.ReadTx) { rows, _ = invoice.FindImportedRows(tx, c) }) // the plan has the same refusal
+		return rows
+	}
 	file, err := bankfile.Read([]byte(text), o)
 	w.must(err)
 	if w.View(func(tx *store.ReadTx) { plan, err = invoice.PlanImport(tx, file.Import) }); err != nil {

@@ -40,14 +40,19 @@ type identities struct {
 	seen map[string]int
 }
 
-// identify gives the payments their ids and references, and returns them in the form that the
-// import command takes.
-func identify(payments []payment) (all []*fsmpb.BankPayment) {
+func newIdentities(payments []payment) *identities {
 	ids := &identities{entries: map[mark]int{}, transactions: map[mark]int{}, seen: map[string]int{}}
 	for i := range payments {
 		ids.entries[payments[i].entryMark()]++
 		ids.transactions[payments[i].transactionMark()]++
 	}
+	return ids
+}
+
+// identify gives the payments their ids and references, and returns them in the form that the
+// import command takes.
+func identify(payments []payment) (all []*fsmpb.BankPayment) {
+	ids := newIdentities(payments)
 	for i := range payments {
 		p := &payments[i]
 		out := &fsmpb.BankPayment{

@@ -372,7 +372,7 @@ func (f *File) checkBalances(t *table, movements []movement) error {
 		// The balance at the start of a row's day tells the row from an equal row in another export
 		// of that day.
 		if p := &f.payments[i]; !p.hasBalance {
-			p.part = fmt.Sprint(before[p.day.Format(time.DateOnly)])
+			p.part = formatPart(before[p.day.Format(time.DateOnly)])
 		}
 	}
 	return nil

@@ -2,7 +2,6 @@ package billing
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"fmt"
 	"slices"
 	"time"
@@ -243,8 +242,7 @@ func (im *bankImport) recogniseRow(p store.BankPayment, given *fsmpb.BankPayment
 	}
 	var ids [][]byte
 	for _, account := range im.tableAccounts {
-		sum := sha256.Sum256(slices.Concat(unnamed, []byte(account)))
-		ids = append(ids, sum[:BankPaymentIDBytes])
+		ids = append(ids, BindRowID(unnamed, account))
 	}
 	for _, id := range append(ids, unnamed) { // the last id is for a row whose account was not known
 		p.ID = id

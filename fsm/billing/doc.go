@@ -10,7 +10,7 @@
 //   - bank.go: the import of a statement, and the payments that wait for a person. bank_twins.go
 //     finds a payment that may be booked already, and statements.go how far the statements reach.
 //     statement_account.go finds the account of a statement, and mistyped.go the reference that a
-//     payer may have meant.
+//     payer may have meant. bank_rows.go tells the reader of a CSV file what is stored of its days.
 //     bank_decide.go has what a person does with a payment, and bank_shares.go divides a payment.
 //     bank_surplus.go decides on what a customer has paid beyond the requests that they quote.
 //   - close.go: the closing of a month, which is this package's job. tax.go works out its tax.

@@ -45,7 +45,7 @@ type BankPayment struct {
 	Rest     string         `json:"rest,omitempty" doc:"What is not booked of a divided payment. The state is that of this."`
 	Proposed []PaymentShare `json:"proposed_shares,omitempty" doc:"What its references ask for, if it is for several customers."`
 
-	Suggested  []PaymentShare `json:"suggested_requests,omitempty" doc:"The open requests whose references are one character away from one in its text, each with what it asks for."`
+	Suggested  []PaymentShare `json:"suggested_requests,omitempty" doc:"The open requests whose references are one character away from one in its text, or else the orders of several customers for a name in it, each with what it asks for."`
 	Choices    []PaymentShare `json:"open_requests,omitempty" doc:"The customer's other open requests, if a surplus waits, each with what it asks of this money. A share for payment_request is credit."`
 	ReturnedBy uint64         `json:"returned_by,omitempty" doc:"The waiting payment that takes this one back, if a surplus waits. Keep the surplus as credit before you assign that."`
 }
@@ -80,19 +80,14 @@ func JudgedPaymentOf(twins *billing.Twins, p *store.BankPayment) BankPayment {
 // longer has the contact. The result is "" if there is no such name, or if the names belong to
 // several customers.
 func BilledNameOf(tx *store.ReadTx, p *store.BankPayment) (first string) {
-	isOutsideName := func(r rune) bool { return r != '.' && r != '-' && !unicode.In(r, unicode.L, unicode.M, unicode.N) }
-	words := strings.FieldsFunc(strings.ToLower(p.Text), isOutsideName)
+	names := findNames(p.Text)
 	if request, found := tx.PaymentRequest(p.Request); found && p.Doubt == store.DoubtFormerPerson {
-		words = []string{string(request.Items[0].Name)}
+		names = []registry.DomainName{request.Items[0].Name}
 	} else if p.Registrar != "" {
 		return ""
 	}
 	var customers []uint64
-	for _, word := range words {
-		name, err := registry.ParseTypedName(strings.TrimPrefix(strings.Trim(word, ".-"), "www."))
-		if err != nil {
-			continue
-		}
+	for _, name := range names {
 		d, isRegistered := tx.Domain(name)
 		if tld, _ := tx.TLDOf(name); isRegistered && core.IsBilledDirectly(tx, tld, d) {
 			first = cmp.Or(first, string(name))
@@ -107,6 +102,17 @@ func BilledNameOf(tx *store.ReadTx, p *store.BankPayment) (first string) {
 		return ""
 	}
 	return first
+}
+
+// findNames returns the words of a payment's text that can be domain names.
+func findNames(text string) (names []registry.DomainName) {
+	isOutsideName := func(r rune) bool { return r != '.' && r != '-' && !unicode.In(r, unicode.L, unicode.M, unicode.N) }
+	for _, word := range strings.FieldsFunc(strings.ToLower(text), isOutsideName) {
+		if name, err := registry.ParseTypedName(strings.TrimPrefix(strings.Trim(word, ".-"), "www.")); err == nil {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // Outcome says in words what became of the payment.
@@ -221,9 +227,21 @@ func (p *ImportPlan) Warnings() (all []string) {
 	return slices.Concat(all, p.Moves, p.Gaps)
 }
 
+func validateImport(c *fsmpb.BillingImport) error {
+	return fsm.Lookup(&fsmpb.Command{Body: &fsmpb.Command_BillingImport{BillingImport: c}}).Validate()
+}
+
+// FindImportedRows returns what is stored of the days of a CSV file.
+func FindImportedRows(tx *store.ReadTx, c *fsmpb.BillingImport) (*billing.ImportedRows, error) {
+	if err := validateImport(c); err != nil {
+		return nil, err
+	}
+	return billing.FindImportedRows(tx, c)
+}
+
 // PlanImport returns what importing a bank's file would do, without changing anything.
 func PlanImport(tx *store.ReadTx, c *fsmpb.BillingImport) (*ImportPlan, error) {
-	if err := fsm.Lookup(&fsmpb.Command{Body: &fsmpb.Command_BillingImport{BillingImport: c}}).Validate(); err != nil {
+	if err := validateImport(c); err != nil {
 		return nil, err
 	}
 	plan := &ImportPlan{

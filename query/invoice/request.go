@@ -27,6 +27,7 @@ const (
 // them. "The number" is Request.Number.
 const (
 	WhatImport   = "import"   // an ImportPlan
+	WhatImported = "imported" // the billing.ImportedRows of a CSV file
 	WhatPayment  = "payment"  // the BankPayment with the number
 	WhatPayments = "payments" // a list of BankPayment
 	WhatWaiting  = "waiting"  // a list of the bank payments that wait for a decision

@@ -11,6 +11,8 @@ import (
 	"cadastre/admin/bankfile"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm/billing"
+	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/store"
 )
@@ -37,6 +39,7 @@ Later files with the same headings need no --column, --date-order or --decimal-m
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Encoding = a.Encoding
 			o.Last = func() store.BankLayout { return lastLayout(cmd, flags) }
+			o.Imported = func(c *fsmpb.BillingImport) *billing.ImportedRows { return readImportedRows(cmd, flags, c) }
 			file, err := readBankFile(a, args[0], o)
 			if err != nil {
 				return err
@@ -84,6 +87,16 @@ func lastLayout(cmd *cobra.Command, flags *cli.ConnFlags) (layout store.BankLayo
 		return err
 	})
 	return layout
+}
+
+// readImportedRows returns what the cluster has of the days of a CSV file. It returns nil if the
+// cluster cannot tell. The plan of the import then reports the failure, or lets the rows wait.
+func readImportedRows(cmd *cobra.Command, flags *cli.ConnFlags, c *fsmpb.BillingImport) (rows *billing.ImportedRows) {
+	_ = flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) (err error) {
+		rows, err = read[*billing.ImportedRows](ctx, client, &clusterpb.BillingRequest{What: invoice.WhatImported, Statement: c})
+		return err
+	})
+	return rows
 }
 
 func readBankFile(a *cli.App, path string, o bankfile.Options) (*bankfile.File, error) {
