@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -110,16 +109,20 @@ func accountOpen(req *request, r *registry.Registrar) (*change, error) {
 func accountBook(req *request, r *registry.Registrar) (*change, error) {
 	h := accountHead(r, "Book a fee or a credit", "It is a line of the month's invoice, unless it corrects an invoice.")
 	reader := "The registrar"
+	kind := field{Name: "kind", Label: "What", Kind: fieldSelect, Options: []option{{billing.BookFee, "Fee"}, {billing.BookCredit, "Credit"}}}
 	invoiced := &fsmpb.BillingBook{Registrar: string(r.ID), Currency: r.Currency, Invoice: req.value("invoice")}
 	if invoiced.GetInvoice() != "" {
 		_ = req.completeCreditNote(invoiced) // the plan refuses an invoice that is not found
 		h = accountHead(r, "Issue a credit note", "It corrects the invoice, and gives back the tax on its amount too.")
 		reader = "The buyer"
+		if req.value("kind") == billing.BookCredit { // a fee corrects no invoice
+			kind = field{Name: "kind", Kind: fieldHidden}
+		}
 	}
 	return &change{
 		Head: h, Back: accountPath(r),
 		Fields: currencyFields(r,
-			field{Name: "kind", Label: "What", Kind: fieldSelect, Options: []option{{billing.BookFee, "Fee"}, {billing.BookCredit, "Credit"}}},
+			kind,
 			field{
 				Name: "amount", Label: "Amount without tax", Kind: fieldAmount, Currency: invoiced.GetCurrency(),
 				Hint: "In " + r.Currency + ", or in the currency of the invoice. Empty credits all that is left of the invoice.",
@@ -201,47 +204,35 @@ func bookingPlan(book *fsmpb.BillingBook, subject string, line []string) (*plan,
 	}, nil
 }
 
-func accountReverse(req *request, r *registry.Registrar) (*change, error) {
-	return &change{
-		Head: accountHead(r, "Reverse an entry", "The opposite of a payment, fee or credit is booked. The entry and its reference stay in the ledger."),
-		Back: accountPath(r),
-		Fields: []field{
-			{Name: "row", Label: "Number of the entry", Kind: fieldNumber, Most: math.MaxInt64, Required: true},
-			{Name: "booked-on", Label: "Booking day", Kind: fieldDay, Hint: "Only if the bank returned a payment: its day."},
-			differsFromField(),
-			{Name: "text", Label: "Why", Hint: "The registrar sees this. Put no personal data here.", Required: true},
-		},
-		Plan: func() (p *plan, err error) {
-			number := req.number("row")
-			err = req.view(func(tx *store.ReadTx) error {
-				row, found := tx.LedgerRow(number)
-				if account := store.RegistrarAccount(r.ID); !found || (row.From != account && row.To != account) || !row.IsReversible() {
-					return invalid("row", "The account has no payment, fee or credit with this number")
-				}
-				book := &fsmpb.BillingBook{
-					Registrar: string(r.ID), Kind: billing.BookReversal, Undoes: number, AmountMinor: row.Amount.Minor(), Currency: row.Currency, Text: req.value("text"),
-				}
-				line := []string{"billing", "reverse", string(r.ID), fmt.Sprint(number)}
-				book.BookedOn = req.value("booked-on")
-				if book.GetBookedOn() != "" {
-					line = append(line, "--booked-on", book.GetBookedOn())
-				}
-				differsFrom, more := req.differsFrom()
-				book.DiffersFromRow = differsFrom
-				line = append(line, more...)
-				p, err = bookingPlan(book, reversalText(req.zone, tx, row), line)
-				amount := formatMoney(row.Amount, row.Currency)
-				p.Button = "Take back " + amount
-				p.Done = "Took back " + amount + "."
-				if request, found := tx.PaymentRequest(row.Request); found && request.CustomerNumber != 0 {
-					p.Notes = []string{"What the money has bought stays. The customer owes it until you book the right amount."}
-					p.Next = customerAddress(request.CustomerNumber)
-				}
-				return err
-			})
-			return p, err
-		},
-	}, nil
+func (req *request) planReversal(r *registry.Registrar) (p *plan, err error) {
+	number := req.number("row")
+	err = req.view(func(tx *store.ReadTx) error {
+		row, found := tx.LedgerRow(number)
+		if account := store.RegistrarAccount(r.ID); !found || (row.From != account && row.To != account) || !row.IsReversible() {
+			return invalid("row", "The account has no payment, fee or credit with this number")
+		}
+		book := &fsmpb.BillingBook{
+			Registrar: string(r.ID), Kind: billing.BookReversal, Undoes: number, AmountMinor: row.Amount.Minor(), Currency: row.Currency, Text: req.value("text"),
+		}
+		line := []string{"billing", "reverse", string(r.ID), fmt.Sprint(number)}
+		book.BookedOn = req.value("booked-on")
+		if book.GetBookedOn() != "" {
+			line = append(line, "--booked-on", book.GetBookedOn())
+		}
+		differsFrom, more := req.differsFrom()
+		book.DiffersFromRow = differsFrom
+		line = append(line, more...)
+		p, err = bookingPlan(book, reversalText(req.zone, tx, row), line)
+		amount := formatMoney(row.Amount, row.Currency)
+		p.Button = "Take back " + amount
+		p.Done = "Took back " + amount + "."
+		if request, found := tx.PaymentRequest(row.Request); found && request.CustomerNumber != 0 {
+			p.Notes = []string{"What the money has bought stays. The customer then owes it, and is asked by mail to pay."}
+			p.Next = customerAddress(request.CustomerNumber)
+		}
+		return err
+	})
+	return p, err
 }
 
 // bookingValues returns the rows of a fee, a credit, a payment or a reversal.

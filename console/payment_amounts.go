@@ -1,6 +1,10 @@
 package console
 
 import (
+	"context"
+	"slices"
+	"time"
+
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/query/visible"
@@ -8,7 +12,7 @@ import (
 	"cadastre/registry/money"
 )
 
-// This file words the amounts in the previews of payment requests and payments.
+// This file words the amounts in the previews of payment requests and payments, and what a payment has bought.
 
 // addAskedPrices adds a row for each name that a command to renew or restore would ask the customer
 // to pay for.
@@ -57,4 +61,75 @@ func excessWarnings(r *invoice.PaymentRequest, paid money.Amount) []string {
 	default:
 		return []string{"Only " + formatMoney(due, r.Currency) + " are due, so this is " + formatMoney(paid.Minus(due), r.Currency) + " too much. Check the amount."}
 	}
+}
+
+const (
+	// saleTimeout is how long the answer to a booking waits for the tick that spends the money. That
+	// tick follows at once, unless the registry is busy.
+	saleTimeout = 2 * time.Second
+	// salePollInterval is short enough for nobody to notice.
+	salePollInterval = 20 * time.Millisecond
+)
+
+// awaitSale waits until a tick has spent what was booked to a request, so that the next page shows the result.
+func (req *request) awaitSale(reference string) {
+	ctx, cancel := context.WithTimeout(req.ctx, saleTimeout)
+	defer cancel()
+	for {
+		isDue := false
+		err := req.readVisible(func(v *visible.View) error {
+			isDue = v.IsSaleDue(reference)
+			return nil
+		})
+		if err != nil || !isDue {
+			return
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(salePollInterval):
+		}
+	}
+}
+
+// reportBooking says what a booking has bought of a request, and leads to the customer. before is
+// the request as it was before the booking.
+func (req *request) reportBooking(before *invoice.PaymentRequest, booked string) *outcome {
+	done := &outcome{Message: booked}
+	if before.Customer != 0 {
+		done.Next = customerAddress(before.Customer)
+	}
+	req.awaitSale(before.Reference)
+	_ = req.readVisible(func(v *visible.View) error { // the money is booked, whether or not more can be said
+		after, err := v.PaymentRequest(before.Reference)
+		if err == nil {
+			done.Message += describeSale(before, after)
+		}
+		return err
+	})
+	return done
+}
+
+// describeSale says in sentences what a request has sold between two of its states, and what is still due.
+func describeSale(before, after *invoice.PaymentRequest) (text string) {
+	for _, kind := range [][2]string{{"create", "Registered"}, {"renew", "Renewed"}, {"restore", "Restored"}} {
+		var names []string
+		for _, item := range after.Items {
+			if item.Operation == kind[0] && item.State == string(registry.ItemDone) && !slices.Contains(before.Items, item) {
+				names = append(names, displayOrderName(item.Name))
+			}
+		}
+		if len(names) == 1 {
+			text += " " + kind[1] + " " + names[0] + "."
+		} else if len(names) > 1 {
+			text += " " + kind[1] + " " + counted(len(names), "name", "names") + "."
+		}
+	}
+	switch after.State {
+	case invoice.RequestUnpaid:
+		text += " " + groupDigits(after.Due) + " " + after.Currency + " are still due."
+	case invoice.RequestPaid:
+		text += " The request is paid, and is not carried out yet."
+	}
+	return text
 }

@@ -3,7 +3,6 @@ package billingcmd
 import (
 	"context"
 	"fmt"
-	"strconv"
 
 	"github.com/spf13/cobra"
 
@@ -11,7 +10,6 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/shellword"
 	"cadastre/registry"
 )
 
@@ -39,20 +37,6 @@ invoice is issued at once, and gives back the tax as well; without --amount it i
 	return cmd
 }
 
-func newReverseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
-	return withBooking(a, flags, &fsmpb.BillingBook{Kind: billing.BookReversal}, &cobra.Command{
-		Use:   "reverse ID ROW",
-		Short: "Undo a payment, fee or credit",
-		Long: `Books the opposite of a row that "registrar ledger" shows. Each row can be reversed once. The row and its
-reference stay in the ledger, so the right booking needs a new reference.
-
-Give --booked-on if the bank or the card's issuer has returned a payment. Without it, the booking counts as
-your mistake, and a direct customer owes only what the money has bought, as after "billing unassign".`,
-		Example: "  cadastre billing reverse acme 4711 --booked-on 2027-03-31 --reason 'Returned by the bank'",
-		Args:    cobra.ExactArgs(2),
-	})
-}
-
 // withBooking completes cmd with the flags and the RunE function that all bookings share.
 func withBooking(a *cli.App, flags *cli.ConnFlags, book *fsmpb.BillingBook, cmd *cobra.Command) *cobra.Command {
 	var amount string
@@ -65,13 +49,8 @@ func withBooking(a *cli.App, flags *cli.ConnFlags, book *fsmpb.BillingBook, cmd 
 	}
 	cmd.Flags().StringVar(&book.Text, "reason", "", "what it is for; the registrar sees this on its statement and invoice")
 	cmd.Flags().StringVar(&book.Reference, "reference", "", "your own reference, which is booked only once, ever")
-	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		book.Registrar = args[0]
-		if len(args) > 1 {
-			if book.Undoes, err = strconv.ParseUint(args[1], 10, 64); err != nil {
-				return &cli.UsageError{Reason: fmt.Sprintf("%q is no number of a row; see: cadastre registrar ledger %s", args[1], shellword.Quote(args[0]))}
-			}
-		}
 		return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
 			if cmd.Flags().Changed("amount") {
 				if err := setAmount(ctx, client, book, amount); err != nil {
@@ -86,16 +65,21 @@ func withBooking(a *cli.App, flags *cli.ConnFlags, book *fsmpb.BillingBook, cmd 
 			if err != nil {
 				return err
 			}
-			balance := registry.FormatAmount(result.GetAccount().GetBalanceMinor(), result.GetAccount().GetCurrency())
-			currency := result.GetAccount().GetCurrency()
-			text := fmt.Sprintf("Booked the %s as row %d; the balance is %s %s.", book.GetKind(), result.GetLedgerRow(), balance, currency)
-			if result.GetInvoice() != "" {
-				text += " Issued the credit note " + result.GetInvoice() + "."
-			}
-			return a.PrintResult(map[string]any{"row": result.GetLedgerRow(), "balance": balance, "currency": currency, "credit_note": result.GetInvoice()}, text)
+			return printBooking(a, result, "Booked the "+book.GetKind())
 		})
 	}
 	return cmd
+}
+
+// printBooking reports a booking. what is the beginning of the sentence.
+func printBooking(a *cli.App, result *fsmpb.Result, what string) error {
+	currency := result.GetAccount().GetCurrency()
+	balance := registry.FormatAmount(result.GetAccount().GetBalanceMinor(), currency)
+	text := fmt.Sprintf("%s as row %d; the balance is %s %s.", what, result.GetLedgerRow(), balance, currency)
+	if result.GetInvoice() != "" {
+		text += " Issued the credit note " + result.GetInvoice() + "."
+	}
+	return a.PrintResult(map[string]any{"row": result.GetLedgerRow(), "balance": balance, "currency": currency, "credit_note": result.GetInvoice()}, text)
 }
 
 // setAmount parses the amount and stores it in book. It allows the decimals of the currency that

@@ -234,7 +234,7 @@ func (c *Client) Commit(ctx context.Context, command *fsmpb.Command) (*fsmpb.Res
 	if err := c.CheckLevel(ctx, command); err != nil {
 		return nil, err
 	}
-	if ctx.Value(dryRunKey{}) != nil {
+	if IsDryRun(ctx) {
 		return nil, c.Try(ctx, command)
 	}
 	ctx, cancel := context.WithTimeout(ctx, AdminTimeout)

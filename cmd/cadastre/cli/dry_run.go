@@ -88,6 +88,9 @@ func (r *dryRunReport) show(a *App) error {
 	return err
 }
 
+// IsDryRun reports whether the command runs with --dry-run.
+func IsDryRun(ctx context.Context) bool { return ctx.Value(dryRunKey{}) != nil }
+
 // Try has the node apply commands to a copy of its state. It always returns an error: the first
 // refusal, or one like that of EndDryRun.
 func (c *Client) Try(ctx context.Context, commands ...*fsmpb.Command) error {
