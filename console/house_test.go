@@ -42,7 +42,8 @@ func TestStoryStaffRegisterDirectly(t *testing.T) {
 		clerk.get("/domains/walk-in.example").follow("Change").submit(showChanges, "ns", "ns.other.invalid").submit("Change").has("ns.other.invalid")
 		s.run(t, "clock", "advance", "10d")
 		s.run(t, "house", "delete", "domain", "walk-in.example", "--why", "asked by phone")
-		clerk.get("/domains/walk-in.example").follow("Restore").submit("Restore").submit(showChanges, "cause", "a mistake").submit("Send").has("Reported on")
+		clerk.get("/domains/walk-in.example").follow("Restore").has("restore report domain walk-in.example").
+			submit("Restore", "reason", "a mistake").has("Restored walk-in.example").lacks("Send the report")
 		holdsAll(t, s.run(t, "history", "walk-in.example"), "nic (staff:operator)", "asked by phone")
 	})
 	t.Run("only the house's names, and only by role", func(t *testing.T) { checkLimitsOfStaff(t, s) })

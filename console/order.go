@@ -98,6 +98,8 @@ type orderItem struct {
 	problem    string
 	body       eppxml.Body
 	extensions [][]byte
+	// report, if set, is sent as soon as the item is restored.
+	report *eppxml.RGPReport
 	// flags are the equivalent flags for the command line. hasNoLine is set if the command line
 	// cannot do the same.
 	flags     []string
@@ -233,6 +235,8 @@ func (o *ordering) describe() (*change, error) {
 		sale := o.saleFields()
 		if len(sale) > 0 && o.fee == eppxml.FeeRestore {
 			c.Head.Subtitle = "A direct customer's name is back in the DNS once they have paid, or at once if you make it a gift."
+		} else if o.isStaff() && o.fee == eppxml.FeeRestore {
+			c.Head.Subtitle = "A restored name is back in the DNS at once."
 		}
 		o.own = append(o.own, sale...)
 		c.Fields = append(c.Fields, o.own...)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"cadastre/admin/plans"
@@ -164,11 +165,14 @@ func composeRestore(o *ordering, i *orderItem) error {
 		i.problem = "It is not deleted, or can no longer be restored"
 		return nil
 	}
-	o.next = cmp.Or(o.next, "/do/domain/report?") + "&name=" + i.name
 	i.sends(orders.Restore(i.name, nil))
+	if o.isStaff() {
+		o.composeReportOfStaff(i)
+		return nil
+	}
+	o.next = cmp.Or(o.next, "/do/domain/report?") + "&name=" + i.name
 	i.shows("State", "Deleted", "Restored, if the report comes by "+o.zone.day(policy.AddDays(o.now, policy.RestoreReportDays(i.tld))))
 	switch expires := i.domain.ExpiresAt; {
-	case o.isStaff(): // a direct customer gets the years that the payment request offers
 	case !expires.After(o.now):
 		i.shows("Paid until", o.zone.day(expires), o.zone.day(policy.AddYears(expires, core.RestoreRenewYears)))
 		o.note("The price of a name that has expired includes its renewal. That part is charged when you send the report.")
@@ -180,6 +184,25 @@ func composeRestore(o *ordering, i *orderItem) error {
 	return nil
 }
 
+// composeReportOfStaff gives a restore by staff its report, which is sent at once with their reason.
+// A restore that the customer pays for needs none, and its preview is that of the payment request.
+func (o *ordering) composeReportOfStaff(i *orderItem) {
+	restored := *i.domain
+	restored.RestoreRequestedAt = o.now
+	i.report = orders.RestoreReport(o.tx, &restored, cmp.Or(o.reason(), "WHY"))
+	i.shows(stateRow, "Deleted", "Restored")
+	if expires := i.domain.ExpiresAt; !expires.After(o.now) {
+		i.shows("Paid until", o.zone.day(expires), o.zone.day(policy.AddYears(expires, core.RestoreRenewYears)))
+	}
+	o.note("The report on the restore is sent too, with your reason. It states: " + strings.Join(i.report.Statements, " "))
+}
+
+// listReportFlags returns the flags with which the command line sends a report.
+func listReportFlags(r *eppxml.RGPReport) []string {
+	return append(flagEach("--statement", r.Statements),
+		"--deleted", formatISO(r.DelTime), "--restored", formatISO(r.ResTime), "--reason", r.ResReason, "--pre", r.PreData, "--post", r.PostData)
+}
+
 func composeRestoreReport(o *ordering, i *orderItem) error {
 	if i.domain.Phase != registry.PhasePendingRestore {
 		i.problem = "No restore waits for a report"
@@ -188,8 +211,7 @@ func composeRestoreReport(o *ordering, i *orderItem) error {
 	r := orders.RestoreReport(o.tx, i.domain, o.value("cause"))
 	o.note(r.Statements...)
 	i.sends(orders.Restore(i.name, r))
-	i.flags = append(flagEach("--statement", r.Statements),
-		"--deleted", formatISO(r.DelTime), "--restored", formatISO(r.ResTime), "--reason", r.ResReason, "--pre", r.PreData, "--post", r.PostData)
+	i.flags = listReportFlags(r)
 	i.shows("State", "Waits for the report", "Registered")
 	if !i.domain.ExpiresAt.After(o.now) {
 		o.showRenewalOfReport(i)
@@ -213,6 +235,7 @@ func (o *ordering) showRenewalOfReport(i *orderItem) {
 		return
 	}
 	i.price = price
+	i.isBilled = o.isStaff() && core.IsBilledDirectly(o.tx, i.tld, d)
 	i.shows("Paid until", o.zone.day(d.ExpiresAt), o.zone.day(policy.AddYears(d.ExpiresAt, core.RestoreRenewYears)))
 	i.shows("Price of the renewal", "", formatMoney(price, i.tld.Policy.Currency)+why)
 }

@@ -249,6 +249,8 @@ func (o *ordering) planOf(items []*orderItem, cost orderCost) *plan {
 	program := "epp"
 	if o.isStaff() {
 		program = "house"
+	}
+	if o.isStaff() && possible[0].report == nil { // a report needs a reason of its own
 		p.Reason = routineReason
 	}
 	if c := o.newContact; c != nil {
@@ -262,6 +264,9 @@ func (o *ordering) planOf(items []*orderItem, cost orderCost) *plan {
 			continue
 		}
 		p.Lines = append(p.Lines, commandLine(slices.Concat([]string{program}, strings.Fields(o.line), []string{o.kind.String(), i.name}, i.flags)...))
+		if i.report != nil {
+			p.Lines = append(p.Lines, commandLine(append([]string{program, "restore", "report", "domain", i.name}, listReportFlags(i.report)...)...))
+		}
 	}
 	p.Button = o.action + " " + counted(len(possible), "name", "names")
 	p.Try = o.trialOf(p, o.sender(nil), items, func() (*plan, error) { return o.planWithCost(items) })

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"cadastre/epp/eppxml"
+	"cadastre/epp/orders"
+	"cadastre/fsm/fsmpb"
 )
 
 // createHosts creates the host objects that the order's name servers lack. The commands need no
@@ -24,11 +26,25 @@ func (o *ordering) isWaiting(answer *eppxml.ParsedResponse) bool {
 	return answer.Code() == eppPending && o.verb != "delete" && o.verb != "transfer"
 }
 
+// sendItem sends the command of an item, and then its report if it has one. The report needs no
+// request id, because a name takes only one.
+func (o *ordering) sendItem(in *fsmpb.RequestID, i *orderItem) (*eppxml.ParsedResponse, error) {
+	answer, err := o.exchange(in, i.body, i.extensions...)
+	if err != nil || i.report == nil || o.isWaiting(answer) {
+		return answer, err
+	}
+	body, extension := orders.Restore(i.name, i.report)
+	if answer, err = o.exchange(nil, body, extension); err != nil {
+		return answer, conflicting("The name is restored, but its report has failed. Send the report from the name's page, or it is deleted again. " + o.explain(err))
+	}
+	return answer, nil
+}
+
 func (o *ordering) sendOne(i *orderItem) (*outcome, error) {
 	if err := o.createHosts(); err != nil {
 		return nil, err
 	}
-	answer, err := o.exchange(o.requestID(1), i.body, i.extensions...)
+	answer, err := o.sendItem(o.requestID(1), i)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +77,7 @@ func (o *ordering) sendMany(items []*orderItem) (*outcome, error) {
 			if sent++; sent == 1 { // a form that is sent twice is recognised by request id 1
 				in = o.requestID(1)
 			}
-			switch answer, err := o.exchange(in, i.body, i.extensions...); {
+			switch answer, err := o.sendItem(in, i); {
 			case err != nil:
 				result = cell{Text: o.explain(err), Class: "st stop", IsMessage: true}
 				hasStopped = answer == nil || answer.Code() >= eppClosing
