@@ -222,6 +222,9 @@ func assignPayments(req *request) (*change, error) {
 	h := head{Title: "Assign payments", Subtitle: "A debit or a reversal is taken from the registrar's account.", Crumbs: paymentCrumbs()}
 	err := req.view(func(tx *store.ReadTx) error {
 		choices = req.sponsorOptions(tx, "Choose")
+		if req.isHouseRefused(tx) {
+			choices = slices.DeleteFunc(choices, func(o option) bool { return o.Value == string(req.house) })
+		}
 		number, _ := strconv.ParseUint(req.value("key"), 10, 63) // a parse error gives a number that no payment has
 		if p, err := req.visibleIn(tx).Payment(number); err == nil && len(req.values("key")) == 1 {
 			h.Title, h.Subtitle = "Assign a payment", strings.TrimSuffix(paymentText(p)+": "+p.Text, ": ")
@@ -234,7 +237,10 @@ func assignPayments(req *request) (*change, error) {
 		Head: h, Back: paymentsPath,
 		Fields: []field{
 			{Name: "key", Kind: fieldHidden}, {Name: "to", Label: "Registrar", Kind: fieldSelect, Options: choices},
-			{Name: "request", Label: "Or a direct customer", Hint: "The reference that they should have quoted, or their domain name.", Mono: true},
+			{
+				Name: "request", Label: "Or a direct customer", Mono: true,
+				Hint: "The reference that they should have quoted, or their domain name. A surname or a customer number lists their requests.",
+			},
 			{Name: "differs", Label: "Possible duplicates", Kind: fieldTicks, Options: []option{{"yes", "I have checked that they are other payments"}}},
 		},
 		Plan: func() (*plan, error) {
@@ -243,11 +249,27 @@ func assignPayments(req *request) (*change, error) {
 				return &plan{Notes: []string{"Choose a registrar, or give a payment request or a domain name."}}, nil
 			case to != "" && request != "":
 				return nil, invalid("request", "Give either a registrar or a payment request")
+			case request != "":
+				if p, err := req.offerRequestsOf(request); p != nil || err != nil {
+					return p, err
+				}
+				return req.planDecisions("assign", request)
 			default:
-				return req.planDecisions("assign", to+request)
+				return req.planDecisions("assign", to)
 			}
 		},
 	}, err
+}
+
+// isHouseRefused reports whether none of the form's payments can go to the house registrar's own account.
+func (req *request) isHouseRefused(tx *store.ReadTx) bool {
+	for _, key := range req.values("key") {
+		number, _ := strconv.ParseUint(key, 10, 63) // a parse error gives a number that no payment has
+		if p, found := tx.BankPayment(number); found && !billing.MayBeFromCustomer(tx, p) {
+			return false
+		}
+	}
+	return req.house != "" && req.value("to") != string(req.house)
 }
 
 func dismissPayments(req *request) (*change, error) {

@@ -34,7 +34,7 @@ func (req *request) invoiceList(h head, id registry.RegistrarID) (*list, error) 
 			{Name: "number", Label: "Number"}, {Name: "type", Label: "What"},
 			{Name: "registrar", Label: "Billed to"}, {Name: "month", Label: "Month"}, {Name: "issued_on"},
 			{Name: "net"}, {Name: "tax"}, {Name: "total", Label: "Total", Right: true},
-			{Name: "currency", Label: "Currency"}, {Name: "state", Label: "State"}, {Label: "UBL"}, {Label: "To do"},
+			{Name: "currency", Label: "Currency"}, {Name: "state", Label: "State"}, {Name: "customer_number"}, {Label: "UBL"}, {Label: "To do"},
 		},
 	}
 	if !req.may("/billing/close") {
@@ -95,7 +95,7 @@ func (req *request) invoiceRow(v *visible.View, i *store.Invoice, open invoice.O
 	case open.DaysOverdue > 0:
 		state = cell{Text: open.Open + " overdue since " + open.DueOn, Value: "overdue", Class: "st stop"}
 	case i.Direct != nil && i.Gross().IsNegative() && v.IsRefundOwed(i.Direct.Request):
-		state = cell{Text: "A refund is owed", Value: "settled", Class: "st wait"}
+		state = cell{Text: "A refund is owed", Value: "refund_owed", Class: "st wait"}
 	case open.Number != "":
 		state = cell{Text: open.Open + " due by " + open.DueOn, Value: "open", Class: "st wait"}
 	}
@@ -111,15 +111,17 @@ func (req *request) invoiceRow(v *visible.View, i *store.Invoice, open invoice.O
 		correct = linkCell(req.allowedLink("Credit note", withQuery(home+"/book", "kind", "credit", "invoice", s.Number)))
 	}
 	buyer := cell{Text: s.Registrar}
+	var customer cell
 	if i.Direct != nil {
 		buyer = cell{Text: "A direct customer", Value: s.Registrar, Customer: func(v *visible.View) visible.Who { return v.WhoBought(i) }}
 		if number := v.CustomerOfRequest(i.Direct.Request); number != 0 {
 			buyer.Text, buyer.URL = fmt.Sprint("Customer ", number), customerAddress(number)
+			customer.Text = fmt.Sprint(number)
 		}
 	}
 	return row{Cursor: fmt.Sprint(i.Sequence), Cells: []cell{
 		number, what, buyer, {Text: s.Month, Class: "nw"}, {Text: s.IssuedOn},
-		{Text: s.Net}, {Text: s.Tax}, priceCell(i.Gross(), i.Currency), {Text: s.Currency}, state, ubl, correct,
+		{Text: s.Net}, {Text: s.Tax}, priceCell(i.Gross(), i.Currency), {Text: s.Currency}, state, customer, ubl, correct,
 	}}
 }
 

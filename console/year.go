@@ -8,6 +8,8 @@ import (
 	"cadastre/query/invoice"
 	"cadastre/query/ledger"
 	"cadastre/query/listing"
+	"cadastre/query/typed"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/registry/money"
@@ -20,28 +22,55 @@ const (
 
 // yearPage is the data for year.html.
 type yearPage struct {
-	Month   string
+	Month string
+	// Problem says why the month is refused. The page then has only its form.
+	Problem string
 	Figures []keyFigure
 	Tables  []table
 	Plots   []*columnPlot
 }
 
+// year returns the twelve months up to ?month=, or up to the present month.
 func (req *request) year() (*ledger.YearReport, error) {
-	return askBilling[ledger.YearReport](req, &clusterpb.BillingRequest{What: invoice.WhatYear, Month: req.value("month")})
+	asked := &clusterpb.BillingRequest{What: invoice.WhatYear}
+	if text := req.value("month"); text != "" {
+		month, err := typed.LastMonth(text)
+		if err != nil {
+			return nil, invalid("month", err.Error())
+		}
+		asked.Month = month.String()
+	}
+	return askBilling[ledger.YearReport](req, asked)
 }
 
 func showYear(req *request) error {
+	h := head{Title: "The year", Crumbs: billingCrumbs()}
 	year, err := req.year()
+	if isRefused(err) {
+		h.Status = httpStatus(err)
+		return req.render("year.html", h, &yearPage{Month: req.value("month"), Problem: req.explain(err)})
+	}
 	if err != nil {
 		return err
 	}
-	h := head{
-		Title: "The year", Subtitle: fmt.Sprintf("From %s to %s.", year.From, year.To), Crumbs: billingCrumbs(),
-		Actions: []link{{Text: "Download as CSV", URL: withQuery(yearFilePath, "month", year.To)}},
+	err = req.readVisible(func(v *visible.View) error {
+		for n := range year.Registrars {
+			line := &year.Registrars[n]
+			line.Name = v.NameRegistrar(registry.RegistrarID(line.Name))
+		}
+		return nil
+	})
+	if err != nil {
+		return err
 	}
+	for n := range year.TLDs {
+		year.TLDs[n].Name = idn.Display(year.TLDs[n].Name)
+	}
+	h.Subtitle = fmt.Sprintf("From %s to %s.", year.From, year.To)
 	if year.IsPartial {
 		h.Subtitle += " That month is not over, so the figures are those up to now."
 	}
+	h.Actions = []link{{Text: "Download as CSV", URL: withQuery(yearFilePath, "month", year.To)}}
 	return req.render("year.html", h, &yearPage{
 		Month: year.To, Figures: yearFigures(&year.Total), Plots: yearPlots(year),
 		Tables: []table{yearTable(year, "By TLD", "TLD", year.TLDs), yearTable(year, "By registrar", "Registrar", year.Registrars)},
@@ -84,7 +113,7 @@ func yearTable(year *ledger.YearReport, label, heading string, lines []ledger.Ye
 		t.Columns = append(t.Columns, column{Label: text, Right: n > 0})
 	}
 	for _, line := range texts[1:] {
-		cells := []cell{{Text: idn.Display(line[0]), Class: "nw"}}
+		cells := []cell{{Text: line[0], Class: "nw"}}
 		for _, figure := range line[1:] {
 			cells = append(cells, cell{Text: groupDigits(figure)})
 		}

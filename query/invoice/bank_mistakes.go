@@ -17,9 +17,40 @@ import (
 // What helps staff with a payer's slip, and with their own.
 
 // SuggestedRequests returns the open requests whose references are one slip away from one in the text
-// of a waiting payment. Each has the amount that it asks for.
-func SuggestedRequests(tx *store.ReadTx, p *store.BankPayment) (suggested []PaymentShare) {
-	for _, reference := range billing.NearReferences(p) {
+// of a waiting payment. If there are none, it returns the rival orders for a name in the text. Each has
+// the amount that it asks for.
+func SuggestedRequests(tx *store.ReadTx, p *store.BankPayment) []PaymentShare {
+	if near := describeUnpaid(tx, p, billing.NearReferences(p)); len(near) > 0 {
+		return near
+	}
+	return describeUnpaid(tx, p, findRivalOrders(tx, p))
+}
+
+// maxRivalOrders bounds the orders that a payment's row names.
+const maxRivalOrders = 5
+
+// findRivalOrders returns the references of the orders for the first name in a payment's text that
+// several customers want to register.
+func findRivalOrders(tx *store.ReadTx, p *store.BankPayment) (references []string) {
+	if p.Doubt != store.DoubtNoReference {
+		return nil
+	}
+	for _, name := range findNames(p.Text) {
+		orders := tx.PaymentRequests(store.RequestsForNew(name), maxRivalOrders)
+		isRival := func(order *registry.PaymentRequest) bool { return order.CustomerNumber != orders[0].CustomerNumber }
+		if slices.ContainsFunc(orders, isRival) {
+			for _, order := range orders {
+				references = append(references, order.Reference)
+			}
+			return references
+		}
+	}
+	return nil
+}
+
+// describeUnpaid returns those of the requests that a payment can still pay.
+func describeUnpaid(tx *store.ReadTx, p *store.BankPayment, references []string) (suggested []PaymentShare) {
+	for _, reference := range references {
 		request, found := tx.PaymentRequest(reference)
 		hasShare := slices.ContainsFunc(p.Shares, func(s store.BankShare) bool { return string(s.PaidFor) == reference })
 		if !found || hasShare || request.Currency != p.Currency {
@@ -73,7 +104,7 @@ func (r *PaymentRequest) Asked() string {
 	var items []string
 	for _, item := range r.Items {
 		if item.State == string(registry.ItemOpen) {
-			items = append(items, fmt.Sprintf("%s %s (%dy, %s)", item.Operation, item.Name, item.Years, item.Price))
+			items = append(items, describeItem(&item))
 		}
 	}
 	if len(items) == 0 {
@@ -84,6 +115,19 @@ func (r *PaymentRequest) Asked() string {
 		return fmt.Sprintf("%s is %s, and asks for nothing: %s.", r.Reference, r.State, what)
 	}
 	return fmt.Sprintf("%s asks for %s %s: %s.", r.Reference, r.Due, r.Currency, what)
+}
+
+// describeItem returns a text such as "register shop.example (1 year, 24.20)".
+func describeItem(item *RequestItem) string {
+	verb := strings.Replace(item.Operation, "create", "register", 1)
+	switch item.Years {
+	case 0:
+		return fmt.Sprintf("%s %s (%s)", verb, item.Name, item.Price)
+	case 1:
+		return fmt.Sprintf("%s %s (1 year, %s)", verb, item.Name, item.Price)
+	default:
+		return fmt.Sprintf("%s %s (%d years, %s)", verb, item.Name, item.Years, item.Price)
+	}
 }
 
 // ShareDebt is what one request of a direct customer owes if a share is taken back.

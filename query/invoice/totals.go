@@ -37,6 +37,9 @@ type CurrencyTotals struct {
 	Invoiced string `json:"invoiced" doc:"The net amount of the documents that the closing issues, and of the month's invoices to direct customers."`
 	Tax      string `json:"tax" doc:"The tax on those, and what is taken without a document."`
 	Due      string `json:"due" doc:"What they ask registrars to pay."`
+
+	Credited    string `json:"credited,omitempty" doc:"The net amount of the credit notes that staff have issued in the month. Invoiced does not include it."`
+	CreditedTax string `json:"credited_tax,omitempty" doc:"The tax that those give back. Tax does not include it."`
 }
 
 // ReadTotals returns the totals of a closed month.
@@ -45,7 +48,7 @@ func ReadTotals(tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
 	if !isClosed {
 		return nil, errNotClosed(month)
 	}
-	type sum struct{ payments, charges, gifts, invoiced, tax, due money.Amount }
+	type sum struct{ payments, charges, gifts, invoiced, tax, due, credited, creditedTax money.Amount }
 	sums := map[string]sum{}
 	end := tx.Calendar().End(month)
 	eachAccount(tx, &closed, func(a *store.AccountMonth) bool {
@@ -61,11 +64,16 @@ func ReadTotals(tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
 	})
 	tx.InvoicesOf(month, func(i *store.Invoice) bool {
 		s := sums[i.Currency]
-		// the other documents are recovered ones or corrections by staff
-		if (i.Direct != nil && i.Corrects == "") || (!i.IsRecovered && !i.IssuedAt.Before(end)) {
+		switch {
+		case i.Corrects != "":
+			s.credited = s.credited.Minus(i.Net)
+			s.creditedTax = s.creditedTax.Minus(i.TaxAmount)
+		case i.Direct != nil || (!i.IsRecovered && !i.IssuedAt.Before(end)):
 			s.invoiced, s.tax, s.due = s.invoiced.Plus(i.Net), s.tax.Plus(i.TaxAmount), s.due.Plus(i.Due)
-			sums[i.Currency] = s
+		default: // a recovered invoice
+			return true
 		}
+		sums[i.Currency] = s
 		return true
 	})
 	tx.EachBillingLine(month, func(l *store.BillingLine) bool {
@@ -89,15 +97,22 @@ func ReadTotals(tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
 		if !s.gifts.IsZero() {
 			totals.Gifts = s.gifts.FormatIn(unit)
 		}
+		if !s.credited.IsZero() {
+			totals.Credited = s.credited.FormatIn(unit)
+			totals.CreditedTax = s.creditedTax.FormatIn(unit)
+		}
 		t.Totals = append(t.Totals, totals)
 	}
 	return t, nil
 }
 
-// Notes returns the sentences that go with the totals: the gifts, and how far the statements reach
-// unless a warning says so.
+// Notes returns the sentences that go with the totals: the credit notes, the gifts, and how far the
+// statements reach unless a warning says so.
 func (t *MonthTotals) Notes() (notes []string) {
 	for _, s := range t.Totals {
+		if s.Credited != "" {
+			notes = append(notes, fmt.Sprintf("Besides the invoices, credit notes of the month give back %s %s and %s of tax.", s.Credited, s.Currency, s.CreditedTax))
+		}
 		if s.Gifts != "" {
 			notes = append(notes, fmt.Sprintf("Of the charges, %s %s are gifts, which are on no invoice.", s.Gifts, s.Currency))
 		}

@@ -158,11 +158,14 @@ func Rate(text string) (string, error) {
 }
 
 // Share reads the amount in a text such as "shop.example = 24,20", and returns the text with that
-// amount in its strict form.
+// amount in its strict form. The = may be left out between two words.
 func Share(text, code string) (string, error) {
 	payer, written, found := strings.Cut(text, "=")
-	if !found {
-		return "", unreadable(text, "has no amount. Write a reference, a domain name or a registrar with its share, such as bakery.example=24.20")
+	if words := strings.Fields(text); !found && len(words) == 2 {
+		payer = words[0]
+		written = words[1]
+	} else if !found {
+		return "", unreadable(text, "is no share. Write a reference, a domain name or a registrar, then = and its amount, such as bakery.example=24.20")
 	}
 	amount, err := Amount(written, code)
 	return Trim(payer) + " = " + amount.Format(code), err

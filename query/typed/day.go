@@ -124,3 +124,11 @@ func Month(text string) (registry.Month, error) {
 	}
 	return 0, unreadable(text, "is no month. Write one such as March 2027 or 2027-03")
 }
+
+// LastMonth reads the last month of a period. A year by itself, such as 2027, ends with its December.
+func LastMonth(text string) (registry.Month, error) {
+	if december, err := Month(Trim(text) + "-12"); err == nil {
+		return december, nil
+	}
+	return Month(text)
+}

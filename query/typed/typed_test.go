@@ -109,6 +109,10 @@ func TestTime(t *testing.T) {
 	}, map[string][]string{
 		"2027-01": {"2027-01", "2027-1", "01/2027", "1.2027", "Jan 2027", "January 2027"}, "2027-09": {"Sept 2027"}, refused: {"2027-13", "01/27", "January"},
 	})
+	requireReadings(t, func(text string) (string, error) {
+		month, err := typed.LastMonth(text)
+		return month.String(), err
+	}, map[string][]string{"2027-12": {"2027", " 2027 ", "dec 2027"}, "2027-01": {"2027-01"}, refused: {"27", "1900", ""}})
 }
 
 func TestPhone(t *testing.T) {
@@ -333,5 +337,12 @@ func FuzzSigners(f *testing.F) {
 			t.Fatalf("%q is %v (%v), and strictly %v", text, records, err, strict)
 		}
 		_ = typed.CheckSigners(text)
+	})
+}
+
+func TestShares(t *testing.T) {
+	requireReadings(t, func(text string) (string, error) { return typed.Share(text, "EUR") }, map[string][]string{
+		"shop.example = 20.80": {"shop.example=20.80", "shop.example = 20,80", "shop.example 20,80"},
+		refused:                {"shop.example", "shop.example cheap", "RF11 2762 4410 8270 4374"},
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/query/invoice"
 	"cadastre/query/ledger"
+	"cadastre/query/typed"
 )
 
 func newYearCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -26,6 +27,9 @@ without the names that were deleted in their add grace period. Amounts are witho
 		Example: "  cadastre billing year --month 2027-12\n  cadastre billing year --month 2027-12 --csv > 2027.csv",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if last, err := typed.LastMonth(request.GetMonth()); err == nil { // the node refuses what is no month
+				request.Month = last.String()
+			}
 			return withClient(cmd, flags, func(ctx context.Context, client *cli.Client) error {
 				year, err := read[*ledger.YearReport](ctx, client, request)
 				if err != nil {
@@ -35,7 +39,7 @@ without the names that were deleted in their add grace period. Amounts are witho
 			})
 		},
 	}
-	cmd.Flags().StringVar(&request.Month, "month", "", "the last of the twelve months (default: the present one)")
+	cmd.Flags().StringVar(&request.Month, "month", "", "the last of the twelve months, or a year (default: the present one)")
 	return cmd
 }
 
