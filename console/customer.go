@@ -18,6 +18,8 @@ const (
 	customerPath = "/billing/customer"
 	// maxCustomerRows bounds each table of a customer's page.
 	maxCustomerRows = 200
+	// customerPagePurpose stands in the disclosure log for a look at this page.
+	customerPagePurpose = "page of a customer"
 )
 
 func customerCrumbs() []link { return []link{{Text: "Customers", URL: customersPath}} }
@@ -36,6 +38,9 @@ type customerPage struct {
 	requests []invoice.PaymentRequest
 	mail     []*registry.Notice
 	events   []customerEvent
+	// details begin with those of the main contact. There are none if the viewer may not see them.
+	details       []visible.CustomerDetails
+	hasAllDetails bool
 }
 
 func showCustomer(req *request) error {
@@ -51,7 +56,7 @@ func showCustomer(req *request) error {
 		if err != nil {
 			return err
 		}
-		sections = []recordSection{p.toDoSection(), names, p.historySection()}
+		sections = slices.Concat([]recordSection{p.toDoSection()}, p.detailsSections(), []recordSection{names, p.historySection()})
 		h, err = p.headline()
 		return err
 	})
@@ -90,7 +95,16 @@ func (p *customerPage) load() (err error) {
 		p.mail = append(p.mail, p.v.CustomerMail(registry.ContactID(contact), maxCustomerRows)...)
 	}
 	slices.SortStableFunc(p.mail, func(a, b *registry.Notice) int { return b.At.Compare(a.At) })
-	return nil
+	p.details, p.hasAllDetails, err = p.v.DetailsOfCustomer(p.customer.Number, customerPagePurpose)
+	return err
+}
+
+// label returns what the customer is called, or "" if the viewer may not see that.
+func (p *customerPage) label() (string, error) {
+	if len(p.details) == 0 {
+		return p.v.WhoIs(p.customer, customerPagePurpose)
+	}
+	return p.details[0].Label, nil // the look at the details is on record
 }
 
 // headline returns the page's head, which says who the customer is and what they owe.
@@ -101,8 +115,9 @@ func (p *customerPage) headline() (head, error) {
 	}
 	// no name here: browsers keep the titles of tabs
 	h := head{Tab: fmt.Sprint("Customer ", c.Number), Crumbs: customerCrumbs()}
-	if len(c.Contacts) > 0 {
-		h.Actions = append(h.Actions, registrationFor(c.Contacts[0]), correctionLink(c.Contacts[0], false))
+	if main := string(p.v.MainContact(c.Number)); main != "" {
+		isOpen := len(p.details) > 0 && p.details[0].IsOpen
+		h.Actions = append(h.Actions, registrationFor(main), correctionLink(main, isOpen))
 	}
 	for _, a := range c.Accounts {
 		if free := invoice.Repayable(a.Credit, a.Reserved, a.Currency); free != "" {
@@ -111,7 +126,7 @@ func (p *customerPage) headline() (head, error) {
 	}
 	join := withQuery(joinPath, "into", fmt.Sprint(c.Number))
 	h.Actions = append(h.Actions, link{Text: "Join with another customer", URL: join})
-	who, err := p.v.WhoIs(c, "page of a customer")
+	who, err := p.label()
 	h.Title = cmp.Or(who, h.Tab)
 	h.Subtitle = h.Tab + " " + p.owedText() + "."
 	if has := p.v.MoneyOfCustomer(c.Number); has != "" {

@@ -18,7 +18,8 @@ func listCustomers(req *request) (*list, error) {
 			Title: "Customers", Subtitle: "Those who buy from the registry itself, the newest first. It is recorded whose names you see.",
 			Actions: []link{{Text: "Payment requests", URL: paymentRequestsPath}, {Text: "Join equal customers", URL: joinEqualPath}},
 		},
-		Filters: []field{{Name: "q", Label: "Name, address, number or domain"}}, NewestFirst: true, Empty: "There is no " + req.such() + "customer.",
+		Filters:     []field{{Name: "q", Label: "Name, address, domain, number, invoice or reference"}},
+		NewestFirst: true, Empty: "There is no " + req.such() + "customer.",
 		Columns: []column{
 			{Label: "Customer"}, {Name: "number", Label: "Number", Right: true}, {Name: "names", Label: "Domains"}, {Name: "money", Label: "Account"}, {Label: "To do"},
 		},
@@ -57,9 +58,9 @@ func listCustomers(req *request) (*list, error) {
 
 func (req *request) customerRow(v *visible.View, number uint64) row {
 	const maxListed = 3
-	contact, names := v.SampleOfCustomer(number, maxListed+1)
+	names := v.SampleOfCustomer(number, maxListed+1)
 	var register []link
-	if contact != "" {
+	if contact := v.MainContact(number); contact != "" {
 		register = req.allowed([]link{registrationFor(string(contact))})
 	}
 	domains := strings.Join(asTexts(names[:min(len(names), maxListed)]), ", ")

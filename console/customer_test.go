@@ -3,6 +3,7 @@ package console_test
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -28,7 +29,11 @@ func TestStoryClerkLooksAfterACustomer(t *testing.T) {
 	t.Run("pages", func(t *testing.T) {
 		clerk := s.as(t, "support")
 		clerk.get("/billing/customer?number=1").has("Jane Muller, Bergen", "7.90 EUR of credit", "20.00 EUR", "INV-000001")
-		s.as(t, "auditor").get("/billing/customer?number=1").has("7.90 EUR").lacks("Muller")
+		s.as(t, "auditor").get("/billing/customer?number=1").has("7.90 EUR").lacks("Muller", "Bergen")
+		for _, typed := range []string{"INV-000001", reference, "er-mil"} {
+			clerk.get("/customers?q=" + typed).has("Jane Muller, Bergen").lacks("Hal Hoster")
+		}
+		clerk.get("/customers?q=000002").lacks("Hal Hoster")
 		clerk.get("/contacts/mill/export").submit("Put on record", "reason", "her letter").has("20.00 EUR")
 		clerk.get("/domains/her-locked.example").has("Replace contacts")
 		clerk.get("/domains/her-mill.example").has("Change it back", "on a customer's payment")
@@ -67,6 +72,53 @@ func TestStoryClerkLooksAfterACustomer(t *testing.T) {
 	holdsAll(t, s.run(t, "disclosure", "log"), "page of a customer", "preview of a join", "preview of an erasure")
 	s.run(t, "check")
 	checkAsClerk(t, slices.Concat(crawl(t, s.as(t, "support"), "support"), crawl(t, s.as(t, "finance"), "finance")))
+}
+
+func TestStoryCustomerHasOneSetOfDetails(t *testing.T) {
+	t.Parallel()
+	s := houseSite(t)
+	s.billCustomers(t)
+	for _, c := range [][3]string{{"mia-1", "Mia Mulder", "mia@home.invalid"}, {"mia-2", "M. Mulder", "mia@work.invalid"}} {
+		s.run(t, "house", "create", "contact", c[0], "--name", c[1], "--street", "Old "+c[0], "--city", "Bergen", "--cc", "NO", "--email", c[2])
+		s.run(t, "house", "create", "domain", c[0]+".example", "--registrant", c[0])
+		s.run(t, "clock", "advance", "1m")
+	}
+	s.run(t, "billing", "join", "2", "1", "--reason", "one person")
+	clerk := s.as(t, "support")
+
+	shown := clerk.get("/billing/customer?number=1")
+	shown.has("M. Mulder, Bergen", "Old mia-2, Bergen, NO", "Other details", "Old mia-1, Bergen, NO").lacks("Mia Mulder, Bergen", "mia@")
+	s.as(t, "finance").get("/billing/customer?number=1").has("Old mia-2", "The support role for all TLDs can open them").lacks("mia@")
+	clerk.get("/customers").has("M. Mulder, Bergen")
+	shown = shown.follow("Show it").submit("Put on record", "reason", "a call")
+	shown.has("mia@work.invalid").lacks("mia@home.invalid")
+
+	preview := shown.follow("Correct details").submit(showChanges, "intstreet", "New 7")
+	preview.has("Contact mia-1 (mia-1.example)", "Street: Old mia-1", "Contact mia-2 (mia-2.example)", "Street: Old mia-2")
+	preview.submit("Change the details", "_tick", "mia-1").has("Changed 1 of 2")
+	holdsAll(t, s.run(t, "contact", "status", "mia-1"), "New 7", "Mia Mulder")
+	holdsAll(t, s.run(t, "contact", "status", "mia-2"), "Old mia-2")
+
+	holdsAll(t, s.run(t, "house", "update", "contact", "mia-1", "--email", "mia@new.invalid", "--correction"), "also corrected: the contact mia-2")
+	holdsAll(t, s.run(t, "contact", "status", "mia-2"), "mia@new.invalid")
+
+	register := func(name string) *page {
+		return clerk.order("domain/new", "name", "third.example", "person", name, "street", "New 7", "city", "Bergen", "cc", "NO", "email", "mia@new.invalid")
+	}
+	register("Maria Mulder").has("enter 1 as the returning customer")
+	register("Mia Mulder").lacks("as the returning customer")
+
+	reference := regexp.MustCompile(`RF\d{18}`).FindString(s.run(t, "billing", "request", "mia-1.example"))
+	s.run(t, "billing", "pay", reference, "--amount", "12.10")
+	s.run(t, "clock", "advance", "1m")
+	credited := s.as(t, "finance").get("/billing/customer?number=1").follow("Credit note").
+		submit(showChanges, "amount", "10.00", "text", "Goodwill").submit("Issue a credit note")
+	credited.has("INV-000001")
+	for _, a := range elements(credited.find("section", "History"), "a") {
+		if strings.Contains(attribute(a, "href"), "kind=credit") {
+			t.Error("a fully credited invoice offers another credit note")
+		}
+	}
 }
 
 func checkCorrection(t *testing.T, s *site) {

@@ -132,6 +132,10 @@ func (req *request) menu(tx *store.ReadTx) []menuGroup {
 	if !req.isStaff() {
 		groups = registrarMenu(pathTo("registrars", string(req.Registrar)))
 	}
+	path := req.r.URL.EscapedPath() + "/"
+	if strings.HasPrefix(path, customerPath+"/") { // a customer's page lies below Billing
+		path = customersPath + "/"
+	}
 	current := &menuItem{}
 	for _, group := range groups {
 		items := make([]menuItem, 0, len(group.Items))
@@ -143,7 +147,7 @@ func (req *request) menu(tx *store.ReadTx) []menuGroup {
 				item.Waiting = item.count(req, tx)
 			}
 			items = append(items, item)
-			if strings.HasPrefix(req.r.URL.EscapedPath()+"/", item.URL+"/") && len(item.URL) > len(current.URL) {
+			if strings.HasPrefix(path, item.URL+"/") && len(item.URL) > len(current.URL) {
 				current = &items[len(items)-1]
 			}
 		}

@@ -106,10 +106,11 @@ func composeContactUpdate(o *ordering, i *orderItem) error {
 	return o.composeIdentity(i, "update", i.contact)
 }
 
-// enteredContact returns the contact with the names, addresses and telephone number of the form.
+// enteredContact returns the contact with the details of the form.
 func (o *ordering) enteredContact(old *registry.Contact) *registry.Contact {
 	wanted := *old
 	wanted.Email, wanted.Voice.Number = o.value("email"), o.value("voice")
+	wanted.Kind, wanted.Identity = o.enteredIdentity()
 	wanted.Postal = nil
 	for _, form := range old.Postal {
 		p := o.parsePostal(form.Type)

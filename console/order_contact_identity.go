@@ -21,30 +21,43 @@ func identityFields(c *registry.Contact) []field {
 	}
 }
 
+// enteredIdentity returns the kind and the identity number of the form.
+func (o *ordering) enteredIdentity() (kind registry.ContactKind, number registry.IdentityNumber) {
+	if text := o.value("identity"); text != "" {
+		number = registry.IdentityNumber{Type: o.value("identity_type"), Country: o.value("identity_country"), Number: text}
+	}
+	return registry.ContactKind(o.value("contact_kind")), number
+}
+
 // composeIdentity adds the form's changes of a contact's kind and identity number to a create or an
 // update.
 func (o *ordering) composeIdentity(i *orderItem, verb string, old *registry.Contact) error {
+	wanted := &registry.Contact{}
+	wanted.Kind, wanted.Identity = o.enteredIdentity()
+	if o.value("identity") == "" && old.Identity.IsZero() && o.value("identity_type")+o.value("identity_country") != "" {
+		return invalid("identity", "Enter the identity number, or leave its type and country empty")
+	}
+	if refused, is := errors.AsType[*registry.Error](wanted.Identity.Check()); is && wanted.Identity != old.Identity {
+		return invalid("identity", upperFirst(refused.Reason))
+	}
+	i.changeIdentity(verb, old, wanted)
+	return nil
+}
+
+// changeIdentity adds to the item the kind and the identity number of wanted, where old has others.
+func (i *orderItem) changeIdentity(verb string, old, wanted *registry.Contact) {
 	var given eppxml.Registrant
-	if kind := o.value("contact_kind"); kind != string(old.Kind) {
+	if kind := string(wanted.Kind); kind != string(old.Kind) {
 		given.Kind = &kind
 		i.flags = append(i.flags, "--kind", kind)
 		i.shows("Kind", string(old.Kind), kind)
 	}
-	var number registry.IdentityNumber
-	if text := o.value("identity"); text != "" {
-		number = registry.IdentityNumber{Type: o.value("identity_type"), Country: o.value("identity_country"), Number: text}
-	} else if old.Identity.IsZero() && o.value("identity_type")+o.value("identity_country") != "" {
-		return invalid("identity", "Enter the identity number, or leave its type and country empty")
-	}
-	if number != old.Identity {
-		if refused, is := errors.AsType[*registry.Error](number.Check()); is {
-			return invalid("identity", upperFirst(refused.Reason))
-		}
-		given.Identity, i.flags = new(eppxml.RegistrantIdentity(number)), append(i.flags, "--identity", number.String())
+	if number := wanted.Identity; number != old.Identity {
+		given.Identity = new(eppxml.RegistrantIdentity(number))
+		i.flags = append(i.flags, "--identity", number.String())
 		i.shows("Identity number", old.Identity.String(), number.String())
 	}
 	if given.Kind != nil || given.Identity != nil {
 		i.extensions = append(i.extensions, eppxml.AppendRegistrant(nil, verb, &given))
 	}
-	return nil
 }

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"cadastre/epp/eppxml"
-	"cadastre/fsm/core"
 	"cadastre/fsm/house"
+	"cadastre/query/mailbox"
 	"cadastre/query/person"
 	"cadastre/registry"
 )
@@ -25,28 +25,31 @@ func (o *ordering) isCorrection() bool {
 	return o.isStaff() && o.kind == registry.KindContact && o.verb == "update"
 }
 
-// correction is a change of one contact, together with the customer's other contacts that have the
-// same old values.
+// correction is a change of one contact, together with the customer's other contacts that lack the
+// new values.
 type correction struct {
 	*ordering
-	old, wanted *registry.Contact
+	mailbox.Correction
 	// items begin with the contact of the form.
 	items []*orderItem
 	// isPartial is set if the customer has more contacts or names than the preview looks at
 	// (maxCorrected).
 	isPartial bool
+	// mayBeSomebodyElse is set if the new details may be a buyer's.
+	mayBeSomebodyElse bool
 	// keepsCustomer is false while the feature level is too low for corrections.
 	keepsCustomer bool
 }
 
 func (o *ordering) planCorrection(first *orderItem) (_ *plan, err error) {
-	c := &correction{ordering: o, old: first.contact, items: []*orderItem{first}}
+	c := &correction{ordering: o, items: []*orderItem{first}}
 	if first.problem != "" {
 		return o.planOf(c.items, orderCost{}), nil
 	}
-	c.wanted = o.enteredContact(c.old)
+	c.Correction = mailbox.Correction{Old: first.contact, Wanted: o.enteredContact(first.contact)}
 	err = o.within(func() error {
 		c.keepsCustomer = o.tx.FeatureLevel() >= registry.LevelOneCustomer
+		c.mayBeSomebodyElse = c.MayBeSomebodyElse(o.tx)
 		return c.addOtherContacts()
 	})
 	if err != nil {
@@ -66,20 +69,13 @@ func (c *correction) plan() (p *plan, err error) {
 func (c *correction) addOtherContacts() error {
 	reader := c.visibleIn(c.tx).Reader()
 	reader.Purpose = "preview of a correction"
-	links := c.tx.CustomerLinks(c.tx.CustomerOf(c.old.ID), maxCorrected)
-	c.isPartial = len(links) == maxCorrected
-	for _, link := range links {
-		other, found := c.tx.Contact(link.Contact)
-		if !found || other.ROID == c.old.ROID || other.Sponsor != c.old.Sponsor {
-			continue
-		}
+	others := c.OtherContacts(c.tx)
+	c.isPartial = len(others) >= maxCorrected-1
+	for _, other := range others[:min(len(others), maxCorrected-1)] {
+		next := c.Apply(other)
 		i := &orderItem{name: string(other.ID), contact: other}
-		i.body = &eppxml.ContactUpdate{ID: i.name, Chg: i.changeContact(person.Corrected(c.tx, other, c.old, c.wanted))}
-		if other.Kind == c.old.Kind && other.Identity == c.old.Identity {
-			if err := c.composeIdentity(i, "update", other); err != nil {
-				return err
-			}
-		}
+		i.body = &eppxml.ContactUpdate{ID: i.name, Chg: i.changeContact(next)}
+		i.changeIdentity("update", other, next)
 		if len(i.changes) == 0 {
 			continue
 		}
@@ -91,18 +87,26 @@ func (c *correction) addOtherContacts() error {
 	return nil
 }
 
+// hasTick reports whether staff can leave out the item at a place. The contact of the form has no
+// tick if it is the only one, or if the ticks start empty.
+func (c *correction) hasTick(place int) bool {
+	return place > 0 || (len(c.items) > 1 && !c.mayBeSomebodyElse)
+}
+
 func (c *correction) preview() *plan {
-	p := &plan{Button: "Change the details", Reason: routineReason, Rows: c.items[0].rows(true), Do: c.send}
+	p := &plan{Button: "Change the details", Reason: routineReason, StartsUnticked: c.mayBeSomebodyElse, Do: c.send}
 	from := c.sender(nil)
 	from.IsCorrection = c.keepsCustomer
 	p.Try = c.trialOf(p, from, c.items, c.plan)
 	if len(possibleItems(c.items)) == 0 {
 		p.Button = ""
 	}
-	for _, i := range c.items[1:] {
-		r := i.rows(false)[0]
-		r.Subject = "Also the contact " + person.WithNames(c.tx, i.contact.ID)
-		p.Rows = append(p.Rows, r)
+	for place, i := range c.items {
+		rows := i.rows(!c.hasTick(place))
+		if c.hasTick(place) {
+			rows[0].Subject = "Contact " + person.WithNames(c.tx, i.contact.ID)
+		}
+		p.Rows = append(p.Rows, rows...)
 	}
 	for _, i := range possibleItems(c.items) {
 		line := append([]string{"house", "update", "contact", i.name}, i.flags...)
@@ -122,27 +126,25 @@ func (c *correction) preview() *plan {
 }
 
 func (c *correction) addWarnings(p *plan) {
-	hasNewName := !core.KeepsName(c.old, c.wanted)
-	hasNewMailbox := c.tx.AddressKeyOf(c.wanted.Email) != c.tx.AddressKeyOf(c.old.Email)
+	hasNewMailbox := c.HasNewMailbox(c.tx)
 	if others := c.contactsAtOldMailbox(); len(others) > 0 {
 		p.Warnings = append(p.Warnings, "The old e-mail address keeps the rights of these contacts: "+
 			strings.Join(others, "; ")+". If the mailbox is lost, correct them too.")
 	}
-	for _, r := range c.tx.PortalRequestsOf(c.tx.AddressKey(c.old)) {
+	for _, r := range c.tx.PortalRequestsOf(c.tx.AddressKey(c.Old)) {
 		isWaiting := r.Kind == registry.RequestApplication && r.State == registry.RequestWaiting
-		if hasNewMailbox && isWaiting && !house.FollowsContact(c.tx, r, c.old, c.wanted) {
+		if hasNewMailbox && isWaiting && !house.FollowsContact(c.tx, r, c.Old, c.Wanted) {
 			p.Warnings = append(p.Warnings, fmt.Sprintf("The application %s would give %s to the old e-mail address. "+
 				"If the mailbox is lost, refuse it under Applications, and register the name under Orders.", r.ID, r.Name))
 		}
 	}
-	if hasNewName && hasNewMailbox {
-		p.StartsUnticked = true
+	if c.mayBeSomebodyElse {
 		p.Warnings = append(p.Warnings, "Both the name and the e-mail address change. Somebody else would get this "+
 			"customer's names, money and invoices: for a buyer, cancel and choose “"+newHolderTitle+"”. "+
 			"If it is the same person, tick their other contacts.")
 	}
 	rules := c.tx.ApprovalRules()
-	if (hasNewName || hasNewMailbox) && rules.Asks(registry.ApproveNames) && c.tx.ContactIsLinked(c.old.ID) {
+	if (c.HasNewName() || hasNewMailbox) && rules.Asks(registry.ApproveNames) && c.tx.ContactIsLinked(c.Old.ID) {
 		p.Warnings = append(p.Warnings, "This takes a second person, for whom a correction cannot wait. Instead, choose “"+
 			newHolderTitle+"” for each of their names, enter the new details, and then join the two customers.")
 	}
@@ -191,10 +193,9 @@ func (c *correction) contactsWithRights() (others []string) {
 // e-mail address. Whoever has that mailbox can still act through them.
 func (c *correction) contactsAtOldMailbox() (others []string) {
 	isListed := c.keysOfItems()
-	all := person.AtOldMailbox(c.tx, c.old, c.wanted.Email)
+	all := person.AtOldMailbox(c.tx, c.Old, c.Wanted.Email)
 	for _, other := range all {
-		isCorrected := isListed[other.ID.Key()] && person.Corrected(c.tx, other, c.old, c.wanted).Email != other.Email
-		if !isCorrected {
+		if !isListed[other.ID.Key()] {
 			others = append(others, person.WithNames(c.tx, other.ID))
 		}
 	}
@@ -217,7 +218,7 @@ func (c *correction) send() (*outcome, error) {
 		result := cell{Text: "Changed.", Class: "st"}
 		if i.problem != "" {
 			result = cell{Text: "Not changed. " + i.problem, Class: "st stop", IsMessage: true}
-		} else if place > 0 && !c.isTicked(i.name) {
+		} else if c.hasTick(place) && !c.isTicked(i.name) {
 			result = cell{Text: "Left out.", Class: "soft"}
 		} else if err := c.sendItem(place); err != nil {
 			result = cell{Text: c.explain(err), Class: "st stop", IsMessage: true}

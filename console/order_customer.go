@@ -4,12 +4,16 @@ import (
 	"cmp"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
 	"cadastre/fsm/core"
+	"cadastre/fsm/house"
+	"cadastre/query/person"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/registry/money"
 )
@@ -18,6 +22,8 @@ const (
 	customerOrderPath = "/do/domain/new"
 	// newContactIDChars gives 50 random bits, and an id that can be read out on the phone.
 	newContactIDChars = 10
+	// maxSimilarCustomers keeps the preview short if an agency gives its own details to all its clients.
+	maxSimilarCustomers = 3
 )
 
 // customerOrder registers one name in one form, and creates the registrant and the name servers
@@ -99,6 +105,35 @@ func composeForCustomer(o *ordering, i *orderItem) error {
 		}
 	}
 	return nil
+}
+
+// noteSimilarCustomers names the customers who may be the new one of the form, under another
+// spelling of the name. With the same name, the new contact becomes theirs by itself.
+func (o *ordering) noteSimilarCustomers() error {
+	v := o.visibleIn(o.tx)
+	if !o.registrar.House || !v.SeesCustomers() {
+		return nil
+	}
+	entered := o.enteredContact(blankContact())
+	entered.Sponsor = o.registrar.ID
+	for range house.EqualCustomers(o.tx, entered) {
+		return nil
+	}
+	var numbers []uint64
+	var all []visible.Who
+	for _, c := range person.Housemates(o.tx, entered) {
+		number := o.tx.CustomerOf(c.ID)
+		if number != 0 && !slices.Contains(numbers, number) && len(numbers) < maxSimilarCustomers {
+			numbers = append(numbers, number)
+			all = append(all, v.WhoIsCustomer(number))
+		}
+	}
+	labels, err := v.Names(all, "choice of a registrant")
+	for n, label := range labels {
+		o.note(fmt.Sprintf("Customer %d, “%s”, has the same e-mail address, and the same street or telephone. "+
+			"If this is the same person, enter %[1]d as the returning customer. Otherwise they become a second customer.", numbers[n], label))
+	}
+	return err
 }
 
 // offerText says whether the name that the form opens with is available, and at what price.

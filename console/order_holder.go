@@ -51,7 +51,7 @@ func (o *ordering) contactsFitting(typed string) (ids []registry.ContactID, hasM
 	if d, found := o.tx.Domain(storedName(text)); found && d.Sponsor == o.registrar.ID && o.seesTLD(d.TLD) {
 		return append(ids, d.Registrant), false
 	}
-	if c, err := v.Customer(numberOf("customer", text), ""); err == nil {
+	if c, err := v.Customer(customerNumberIn(v, text), ""); err == nil {
 		return append(ids, asContactIDs(c.Contacts)...), false
 	}
 	if (o.isStaff() && !v.SeesCustomers()) || (len(ids) > 0 && isMoreThanAWord(text)) {
@@ -137,7 +137,10 @@ func (o *ordering) enteredHolder() error {
 		}
 		o.newContact = &orderItem{name: o.value("new_id")}
 		o.holder = option{Value: o.newContact.name, Label: o.newContact.name}
-		return composeNewContact(o, o.newContact)
+		if err := composeNewContact(o, o.newContact); err != nil {
+			return err
+		}
+		return o.noteSimilarCustomers()
 	}
 	options := o.holders.options
 	at := slices.IndexFunc(options, func(choice option) bool { return len(options) == 1 || choice.Value == o.value("picked") })

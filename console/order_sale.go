@@ -117,6 +117,7 @@ func (o *ordering) planRequests(items []*orderItem) (*plan, error) {
 	}
 	if c := o.newContact; c != nil {
 		p.Rows, p.Lines = append(p.Rows, c.changes...), []string{commandLine(append([]string{"house", "create", "contact", c.name}, c.flags...)...)}
+		p.Notes = slices.Concat(o.notes, p.Notes)
 	} else if o.holder.Value != "" {
 		p.Rows = append(p.Rows, difference{Subject: "Registrant", After: o.holder.Label})
 	}

@@ -145,8 +145,12 @@ func (p *recordPage) addUsers() (err error) {
 // disclosing returns a phrase with a link to the form that reveals a contact's personal data. If
 // the viewer may not use that form, the phrase says who may.
 func (p *recordPage) disclosing(id string) phrase {
-	address := withQuery(pathTo("contacts", id, "disclose"), "at", p.At)
-	if !p.v.may(address) {
+	return p.v.offerDisclosure(withQuery(pathTo("contacts", id, "disclose"), "at", p.At))
+}
+
+// offerDisclosure is disclosing for the form at an address.
+func (req *request) offerDisclosure(address string) phrase {
+	if !req.may(address) {
 		return phrase{{Text: "The support role for all TLDs can open them."}}
 	}
 	return phrase{{Text: "Show it", URL: address}, {Text: ", which is put on record"}}
@@ -182,8 +186,11 @@ func discloseContact(req *request) (*change, error) {
 				Notes:    []string{"Your name, the time and your reason go on record, where all staff can read them."},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactDisclose{ContactDisclose: &fsmpb.ContactDisclose{Id: cmp.Or(former, id)}}}},
 			}
-			if req.value("then") == "correct" {
+			switch req.value("then") {
+			case "correct":
 				p.Next = correctionAddress(id)
+			case "customer":
+				p.Next = withQuery(customerPath, "contact", id)
 			}
 			return p, nil
 		},

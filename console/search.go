@@ -315,10 +315,10 @@ func (f *finder) nearest() string {
 	return ""
 }
 
-// findCustomers returns the customers that a filter means: by their number, a contact's id, a
-// domain name of theirs or, if the viewer may see that, by their name or address.
+// findCustomers returns the customers that a filter means: by a number or a reference, a contact's
+// id, a part of a domain name of theirs or, if the viewer may see that, by their name or address.
 func (req *request) findCustomers(typed string) (found map[uint64]bool, err error) {
-	const maxFoundContacts = 2000
+	const maxFound = 2000
 	text := search.Pasted(typed)
 	if text == "" {
 		return nil, nil
@@ -327,9 +327,14 @@ func (req *request) findCustomers(typed string) (found map[uint64]bool, err erro
 		v := req.visibleIn(tx)
 		var contacts []registry.ContactID
 		if v.SeesCustomers() && req.house != "" {
-			contacts, _ = search.Contacts(req.ctx, tx, req.house, text, "", maxFoundContacts)
+			contacts, _ = search.Contacts(req.ctx, tx, req.house, text, "", maxFound)
 		}
-		found = v.CustomersOf(numberOf("customer", text), storedName(text), append(contacts, registry.ContactID(text)))
+		number := customerNumberIn(v, text)
+		names := []registry.DomainName{storedName(text)}
+		if number == 0 && req.house != "" && !tx.HasDomain(names[0]) {
+			names = search.Names(req.ctx, tx, req.house, text, maxFound)
+		}
+		found = v.CustomersOf(number, names, append(contacts, registry.ContactID(text)))
 		for _, number := range v.CustomersAsked(storedName(text), search.Matcher(text)) {
 			found[number] = true
 		}

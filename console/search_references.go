@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"cadastre/query/invoice"
+	"cadastre/query/visible"
 	"cadastre/registry"
 )
 
@@ -83,8 +84,9 @@ func (f *finder) findReferences() {
 	f.findNumbered()
 }
 
-// numbered matches a number with what it is the number of, such as "Customer 12" or "plan #3".
-var numbered = regexp.MustCompile(`^(?i)(customer|plan|proposal)? *#?(\d{1,18})$`)
+// numbered matches a number with what it is the number of, such as "Customer 12" or "plan #3". A
+// number that begins with a zero is an invoice's.
+var numbered = regexp.MustCompile(`^(?i)(customer|plan|proposal)? *#?([1-9]\d{0,17})$`)
 
 // numberOf returns the number in a text such as "Customer 12" or "12", and 0 if the text has another
 // form or is about another kind.
@@ -95,6 +97,12 @@ func numberOf(kind, text string) uint64 {
 	}
 	number, _ := strconv.ParseUint(parts[2], 10, 63) // 18 digits fit
 	return number
+}
+
+// customerNumberIn returns the customer whom a text means by an invoice number, a payment reference
+// or their own number. It returns 0 for any other text.
+func customerNumberIn(v *visible.View, text string) uint64 {
+	return cmp.Or(v.CustomerOfDocument(text), numberOf("customer", text))
 }
 
 func (f *finder) findNumbered() {

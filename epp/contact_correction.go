@@ -7,6 +7,7 @@ import (
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/mailbox"
 	"cadastre/query/person"
 	"cadastre/registry"
 	"cadastre/store"
@@ -80,8 +81,8 @@ func (c *call) otherContacts(ctx context.Context, update *fsmpb.ContactUpdate) (
 	return corrected, atOldMailbox, err
 }
 
-// correctedWith returns the customer's other contacts that have an old e-mail address, telephone number, kind or
-// identity number which the update replaces. It returns none if the update may describe somebody else.
+// correctedWith returns the customer's other contacts that lack the new e-mail address, telephone number, kind or
+// identity number of the update. It returns none if the update may describe somebody else.
 func correctedWith(tx *store.ReadTx, old *registry.Contact, update *fsmpb.ContactUpdate) (others []otherContact) {
 	wanted := *old
 	if update.Email != nil {
@@ -96,15 +97,12 @@ func correctedWith(tx *store.ReadTx, old *registry.Contact, update *fsmpb.Contac
 	if update.Identity != nil {
 		wanted.Identity = core.IdentityFromProto(update.GetIdentity())
 	}
-	if !core.KeepsName(old, &wanted) && tx.AddressKeyOf(wanted.Email) != tx.AddressKeyOf(old.Email) {
+	correction := mailbox.Correction{Old: old, Wanted: &wanted}
+	if correction.MayBeSomebodyElse(tx) {
 		return nil
 	}
-	for _, link := range tx.CustomerLinks(tx.CustomerOf(old.ID), person.MaxAtOldMailbox) {
-		other, found := tx.Contact(link.Contact)
-		if !found || other.ROID == old.ROID || other.Sponsor != old.Sponsor {
-			continue
-		}
-		next := person.Corrected(tx, other, old, &wanted)
+	for _, other := range correction.OtherContacts(tx) {
+		next := correction.Apply(other)
 		change := &fsmpb.ContactUpdate{Id: string(other.ID)}
 		if next.Email != other.Email {
 			change.Email = update.Email
@@ -112,8 +110,11 @@ func correctedWith(tx *store.ReadTx, old *registry.Contact, update *fsmpb.Contac
 		if next.Voice != other.Voice {
 			change.Voice = update.GetVoice()
 		}
-		if other.Kind == old.Kind && other.Identity == old.Identity && (wanted.Kind != old.Kind || wanted.Identity != old.Identity) {
-			change.Kind, change.Identity = update.Kind, update.GetIdentity()
+		if next.Kind != other.Kind {
+			change.Kind = update.Kind
+		}
+		if next.Identity != other.Identity {
+			change.Identity = update.GetIdentity()
 		}
 		if !changesNoContact(change) {
 			others = append(others, otherContact{id: other.ID, shown: person.WithNames(tx, other.ID), update: change})

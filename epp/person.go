@@ -27,7 +27,7 @@ type Person struct {
 	Seen *fsmpb.Seen
 	// IsCorrection marks the update of a contact as one that keeps its direct customer.
 	IsCorrection bool
-	// CorrectsCustomer has a correction go on to the customer's other contacts that have the old values.
+	// CorrectsCustomer has a correction go on to the customer's other contacts.
 	CorrectsCustomer bool
 
 	// Result and Refusal are set by Exchange. Result is the state machine's answer, if the command

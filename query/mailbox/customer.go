@@ -9,19 +9,100 @@ import (
 	"cadastre/fsm/house"
 	"cadastre/query/contactcopy"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 // maxContacts and maxNamesRead bound what is read of one customer. Both are far above what a person has.
 const maxContacts, maxNamesRead = 1000, 5000
 
-// Customer is one person or organisation at the mailbox. The register may have several contacts for them, as when
+// Customer is one person or organisation. The register may have several contacts for them, as when
 // they have spelled their street in two ways. A contact of another registrar is a customer by itself.
 type Customer struct {
 	// Contacts are in the order of their ids.
 	Contacts []*registry.Contact
-	// Main is the contact whose details are shown: the one that was written last, if possible among those that
-	// the site can change.
+	// Main is the contact whose details are shown: the one that was written last, if possible among
+	// those that the site can change.
 	Main *registry.Contact
+}
+
+// newCustomer returns the customer who has the contacts, of which there is at least one.
+func newCustomer(tx *store.ReadTx, contacts []*registry.Contact) *Customer {
+	who := &Customer{Contacts: contacts, Main: contacts[0]}
+	if len(contacts) == 1 {
+		return who
+	}
+	slices.SortFunc(contacts, func(a, b *registry.Contact) int { return cmp.Compare(a.ID.Key(), b.ID.Key()) })
+	candidates := who.Those(View{tx: tx}.IsChangeable)
+	if len(candidates) == 0 {
+		candidates = contacts
+	}
+	who.Main = slices.MaxFunc(candidates, func(a, b *registry.Contact) int {
+		return core.Later(a.CreatedAt, a.UpdatedAt).Compare(core.Later(b.CreatedAt, b.UpdatedAt))
+	})
+	return who
+}
+
+// contactsOf returns the contacts of the direct customer with the number. No customer has the number 0.
+func contactsOf(tx *store.ReadTx, number uint64) (contacts []*registry.Contact) {
+	if number == 0 {
+		return nil
+	}
+	for _, link := range tx.CustomerLinks(number, maxContacts) {
+		if c, found := tx.Contact(link.Contact); found {
+			contacts = append(contacts, c)
+		}
+	}
+	return contacts
+}
+
+// CustomerWithNumber returns a direct customer as staff see them. It returns nil if they have no contact.
+func CustomerWithNumber(tx *store.ReadTx, number uint64) *Customer {
+	contacts := contactsOf(tx, number)
+	if contacts == nil {
+		return nil
+	}
+	return newCustomer(tx, contacts)
+}
+
+// CustomerOf returns the customer of a contact as staff see them, with their contacts at all mailboxes.
+func CustomerOf(tx *store.ReadTx, own *registry.Contact) *Customer {
+	return gatherCustomer(tx, own, func(*registry.Contact) bool { return true })
+}
+
+// CustomerOf returns the customer of one of the address's contacts. It leaves out their contacts at
+// other mailboxes, which the address may not see.
+func (m View) CustomerOf(own *registry.Contact) *Customer {
+	desk, hasDesk := m.tx.HouseRegistrar()
+	if !hasDesk || !core.ActsFor(own, desk.ID) {
+		return newCustomer(m.tx, []*registry.Contact{own})
+	}
+	return gatherCustomer(m.tx, own, func(c *registry.Contact) bool { return core.ActsFor(c, desk.ID) && m.has(c) })
+}
+
+// gatherCustomer returns the customer who has own, with those of their other contacts that pass
+// isWanted. A namesake with another identity number shares the account, but is somebody else.
+func gatherCustomer(tx *store.ReadTx, own *registry.Contact, isWanted func(*registry.Contact) bool) *Customer {
+	contacts := []*registry.Contact{own}
+	for _, c := range contactsOf(tx, tx.CustomerOf(own.ID)) {
+		if c.ROID != own.ROID && c.Sponsor == own.Sponsor && !core.AreOtherPeople(c.Identity, own.Identity) && isWanted(c) {
+			contacts = append(contacts, c)
+		}
+	}
+	return newCustomer(tx, contacts)
+}
+
+// has reports whether the contact is one of the address's, and the site serves it.
+func (m View) has(c *registry.Contact) bool {
+	return m.tx.AddressKey(c) == m.address && house.PortalServes(m.tx, c)
+}
+
+// CustomerWithContact is CustomerOf for any id. It returns nil unless the contact is one of the address's.
+func (m View) CustomerWithContact(id registry.ContactID) *Customer {
+	c, found := m.tx.Contact(id)
+	if !found || !m.has(c) {
+		return nil
+	}
+	return m.CustomerOf(c)
 }
 
 // Those returns the customer's contacts that pass the test.
@@ -29,29 +110,18 @@ func (who *Customer) Those(test func(*registry.Contact) bool) []*registry.Contac
 	return slices.DeleteFunc(slices.Clone(who.Contacts), func(c *registry.Contact) bool { return !test(c) })
 }
 
-// CustomerOf returns the customer of one of the address's contacts.
-func (m View) CustomerOf(own *registry.Contact) *Customer {
-	who := &Customer{Contacts: []*registry.Contact{own}}
-	if desk, found := m.tx.HouseRegistrar(); found && core.ActsFor(own, desk.ID) && m.tx.CustomerOf(own.ID) != 0 {
-		for _, link := range m.tx.CustomerLinks(m.tx.CustomerOf(own.ID), maxContacts) {
-			c, found := m.tx.Contact(link.Contact)
-			if !found || c.ROID == own.ROID || core.AreOtherPeople(c.Identity, own.Identity) {
-				continue
-			}
-			if core.ActsFor(c, desk.ID) && m.tx.AddressKey(c) == m.address && house.PortalServes(m.tx, c) {
-				who.Contacts = append(who.Contacts, c)
-			}
+// Group divides the customer's contacts into groups of the same details. The first group begins with Main.
+func (who *Customer) Group(haveSameDetails func(a, b *registry.Contact) bool) [][]*registry.Contact {
+	groups := [][]*registry.Contact{{who.Main}}
+	for _, c := range who.Those(func(c *registry.Contact) bool { return c != who.Main }) {
+		at := slices.IndexFunc(groups, func(group []*registry.Contact) bool { return haveSameDetails(group[0], c) })
+		if at < 0 {
+			groups = append(groups, []*registry.Contact{c})
+		} else {
+			groups[at] = append(groups[at], c)
 		}
 	}
-	slices.SortFunc(who.Contacts, func(a, b *registry.Contact) int { return cmp.Compare(a.ID.Key(), b.ID.Key()) })
-	candidates := who.Those(m.IsChangeable)
-	if len(candidates) == 0 {
-		candidates = who.Contacts
-	}
-	who.Main = slices.MaxFunc(candidates, func(a, b *registry.Contact) int {
-		return core.Later(a.CreatedAt, a.UpdatedAt).Compare(core.Later(b.CreatedAt, b.UpdatedAt))
-	})
-	return who
+	return groups
 }
 
 // Customers returns up to limit customers whose first contact passes isWanted, in the order of those contacts. Any

@@ -1,7 +1,6 @@
 package person
 
 import (
-	"slices"
 	"strings"
 
 	"cadastre/fsm/core"
@@ -49,48 +48,4 @@ func WithNames(tx *store.ReadTx, id registry.ContactID) string {
 		names[namesOfContactShown] = "and more"
 	}
 	return string(id) + " (" + strings.Join(names, ", ") + ")"
-}
-
-// Corrected carries the correction from old to wanted over to other, another contact of the same
-// person. It returns a copy of other with the new values wherever other has the old ones. A postal
-// address counts as one value, so that no street ends up in another town.
-func Corrected(tx *store.ReadTx, other, old, wanted *registry.Contact) *registry.Contact {
-	next := *other
-	if core.AreOtherPeople(other.Identity, old.Identity) { // namesakes at one mailbox share an account, but not their details
-		return &next
-	}
-	if wanted.Email != old.Email && tx.AddressKeyOf(other.Email) == tx.AddressKeyOf(old.Email) {
-		next.Email = wanted.Email
-	}
-	if other.Voice.Number == old.Voice.Number {
-		next.Voice.Number = wanted.Voice.Number
-	}
-	next.Postal = slices.Clone(other.Postal)
-	for at, form := range other.Postal {
-		n := max(0, slices.IndexFunc(old.Postal, func(p registry.PostalInfo) bool { return p.Type == form.Type }))
-		if n < len(old.Postal) {
-			next.Postal[at] = correctedForm(form, old.Postal[n], wanted.Postal[n])
-		}
-	}
-	return &next
-}
-
-func correctedForm(form, old, wanted registry.PostalInfo) registry.PostalInfo {
-	address := func(p registry.PostalInfo) []string {
-		return append([]string{p.City, p.StateProvince, p.PostalCode, p.CountryCode}, p.Street...)
-	}
-	name := func(have, old, wanted string) string {
-		if wanted != old && registry.FoldName(have) == registry.FoldName(old) {
-			return wanted
-		}
-		return have
-	}
-	next := form
-	if slices.Equal(address(form), address(old)) {
-		next = wanted
-	}
-	next.Type = form.Type
-	next.Name = name(form.Name, old.Name, wanted.Name)
-	next.Organization = name(form.Organization, old.Organization, wanted.Organization)
-	return next
 }

@@ -35,3 +35,21 @@ func Doubles(tx *store.ReadTx, c *registry.Contact) (doubles []*registry.Contact
 	}
 	return doubles
 }
+
+// Housemates returns the other contacts of a contact's registrar that have its e-mail address
+// together with its street or its telephone number. Such a contact may be the same person under
+// another spelling of the name. The contact itself need not be stored yet.
+func Housemates(tx *store.ReadTx, c *registry.Contact) (found []*registry.Contact) {
+	person := &Person{}
+	person.Add(c)
+	isShared := func(t trait) bool { return (t.kind == street || t.kind == telephone) && person.known[t] }
+	read := 0
+	tx.EachContactWithAddress(tx.AddressKey(c), func(other *registry.Contact) bool {
+		if other.Sponsor == c.Sponsor && other.ROID != c.ROID && slices.ContainsFunc(traitsOf(other), isShared) {
+			found = append(found, other)
+		}
+		read++
+		return read < MaxAtOldMailbox
+	})
+	return found
+}

@@ -150,3 +150,20 @@ func keepBest(best []rankedName, name []byte, isAtStart bool) []rankedName {
 func seesTLD(p *registry.Person, tld registry.DomainName) bool {
 	return len(p.TLDs) == 0 || slices.Contains(p.TLDs, tld)
 }
+
+// Names returns up to limit names of a sponsor that contain the text, in stored order.
+func Names(ctx context.Context, tx *store.ReadTx, sponsor registry.RegistrarID, text string, limit int) (names []registry.DomainName) {
+	part, isValid := listing.ParseNamePart(text)
+	if !isValid {
+		return nil
+	}
+	read := 0
+	tx.EachSponsoredName(sponsor, func(name []byte) bool {
+		if part.Index(name) >= 0 {
+			names = append(names, registry.DomainName(name))
+		}
+		read++
+		return len(names) < limit && read < maxScannedNames && (read%contextInterval != 0 || ctx.Err() == nil)
+	})
+	return names
+}

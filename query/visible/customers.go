@@ -5,9 +5,11 @@ import (
 	"iter"
 	"reflect"
 	"slices"
+	"strings"
 
 	"cadastre/query/history"
 	"cadastre/query/invoice"
+	"cadastre/query/mailbox"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -55,7 +57,21 @@ func (v *View) WhoHas(c *registry.Contact) Who {
 	if !v.seesNames() || c == nil || len(c.Postal) == 0 {
 		return Who{}
 	}
-	return v.whoIsContact(c.ID, c.ROID, nameAndTown(c.Postal[0]))
+	return v.whoIsContact(c.ID, c.ROID, mailbox.LabelOf(mailbox.PostalOf(c)))
+}
+
+// mainContactOf returns the contact that gives the customer of c their label.
+func (v *View) mainContactOf(c *registry.Contact) *registry.Contact {
+	if v.mainContacts == nil {
+		v.mainContacts = map[registry.ROID]*registry.Contact{}
+	}
+	if v.mainContacts[c.ROID] == nil {
+		who := mailbox.CustomerOf(v.tx, c)
+		for _, other := range who.Contacts {
+			v.mainContacts[other.ROID] = who.Main
+		}
+	}
+	return v.mainContacts[c.ROID]
 }
 
 // WhoPays returns to whom a payment request went.
@@ -65,10 +81,10 @@ func (v *View) WhoPays(reference string) Who {
 		return Who{}
 	}
 	if c, found := v.tx.Contact(p.Contact); found && c.ROID == p.Customer && !v.tx.HasLostItsContact(p) {
-		return v.WhoHas(c)
+		return v.WhoHas(v.mainContactOf(c))
 	}
 	if a, found := v.tx.PortalRequest(p.Application); found && a.Holder != nil {
-		return Who{nameAndTown(a.Holder.Postal), history.Sight{Kind: registry.KindDomain, Key: string(a.Name), Purpose: history.PurposeOfRequest(a.ID)}}
+		return Who{mailbox.LabelOf(a.Holder.Postal), history.Sight{Kind: registry.KindDomain, Key: string(a.Name), Purpose: history.PurposeOfRequest(a.ID)}}
 	}
 	return v.WhoHas(v.contactWhenAsked(p))
 }
@@ -91,8 +107,8 @@ func (v *View) CustomerNumbers(before uint64) iter.Seq[uint64] {
 	}
 }
 
-// CustomersOf returns the customers that have the number, hold the name, or have one of the contacts.
-func (v *View) CustomersOf(number uint64, name registry.DomainName, contacts []registry.ContactID) map[uint64]bool {
+// CustomersOf returns the customers that have the number, hold one of the names, or have one of the contacts.
+func (v *View) CustomersOf(number uint64, names []registry.DomainName, contacts []registry.ContactID) map[uint64]bool {
 	if !v.seesAllTLDs() {
 		return nil
 	}
@@ -100,8 +116,10 @@ func (v *View) CustomersOf(number uint64, name registry.DomainName, contacts []r
 	if c, err := v.Customer(number, ""); err == nil {
 		found[c.Number] = true
 	}
-	if d, exists := v.tx.Domain(name); exists {
-		found[v.tx.CustomerOf(d.Registrant)] = true
+	for _, name := range names {
+		if d, exists := v.tx.Domain(name); exists {
+			found[v.tx.CustomerOf(d.Registrant)] = true
+		}
 	}
 	for _, id := range contacts {
 		found[v.tx.CustomerOf(id)] = true
@@ -110,18 +128,40 @@ func (v *View) CustomersOf(number uint64, name registry.DomainName, contacts []r
 	return found
 }
 
-// SampleOfCustomer returns a customer's first contact, and in order some of their domains: up to
-// limit for each of as many contacts.
-func (v *View) SampleOfCustomer(number uint64, limit int) (first registry.ContactID, names []registry.DomainName) {
+// CustomerOfDocument returns the customer whose invoice has the text as its number, or whose payment
+// request has it as its reference. It returns 0 if there is none.
+func (v *View) CustomerOfDocument(text string) uint64 {
+	i, found := v.tx.InvoiceAt(registry.InvoiceSequence(text))
+	if found && i.Direct != nil && strings.EqualFold(i.Number, text) {
+		return v.CustomerOfRequest(i.Direct.Request)
+	}
+	return v.CustomerOfRequest(invoice.TypedPayer(text))
+}
+
+// MainContact returns the contact that has a customer's details, and that a further name gets. It
+// returns "" if they have no contact.
+func (v *View) MainContact(number uint64) registry.ContactID {
+	who := mailbox.CustomerWithNumber(v.tx, number)
+	if who == nil || !v.seesAllTLDs() {
+		return ""
+	}
+	return who.Main.ID
+}
+
+// SampleOfCustomer returns in order some of a customer's domains: up to limit for each of as many contacts.
+func (v *View) SampleOfCustomer(number uint64, limit int) (names []registry.DomainName) {
 	if !v.seesAllTLDs() {
-		return "", nil
+		return nil
 	}
 	for _, l := range v.tx.CustomerLinks(number, limit) {
-		first, names = cmp.Or(first, l.Contact), append(names, v.tx.ContactUsers(l.Contact, limit)...)
+		names = append(names, v.tx.ContactUsers(l.Contact, limit)...)
 	}
 	slices.Sort(names)
-	return first, slices.Compact(names)
+	return slices.Compact(names)
 }
+
+// IsFullyCredited reports whether a credit note can give back nothing more of an invoice.
+func (v *View) IsFullyCredited(i *store.Invoice) bool { return !v.tx.Returnable(i).IsPositive() }
 
 // IsTwinOf returns what reports whether a contact is c, or the same customer's with the same details.
 func (v *View) IsTwinOf(c *registry.Contact) func(*registry.Contact) bool {
@@ -132,12 +172,11 @@ func (v *View) IsTwinOf(c *registry.Contact) func(*registry.Contact) bool {
 	}
 }
 
-// WhoIsCustomer returns a customer's name: that of their first contact or, if they have none, the
-// one on their latest payment request.
+// WhoIsCustomer returns a customer's label or, if they have no contact, the name
+// on their latest payment request.
 func (v *View) WhoIsCustomer(number uint64) Who {
-	if links := v.tx.CustomerLinks(number, 1); len(links) > 0 {
-		c, _ := v.tx.Contact(links[0].Contact) // a link goes with its contact
-		return v.WhoHas(c)
+	if who := mailbox.CustomerWithNumber(v.tx, number); who != nil {
+		return v.WhoHas(who.Main)
 	}
 	if latest := v.tx.PaymentRequests(store.RequestsOfCustomer(number), 1); len(latest) > 0 {
 		return v.WhoPays(latest[0].Reference)

@@ -44,6 +44,9 @@ type View struct {
 	viewer *Viewer
 	person *registry.Person
 	tx     *store.ReadTx
+	// mainContacts keeps the answers of mainContactOf, since a list may have a row for each of a
+	// customer's many contacts.
+	mainContacts map[registry.ROID]*registry.Contact
 }
 
 // In returns what the viewer sees of a state.

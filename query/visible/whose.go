@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm/privacy"
 	"cadastre/query/history"
 	"cadastre/query/invoice"
+	"cadastre/query/mailbox"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -40,17 +41,13 @@ func (v *View) recordLook(kind registry.ObjectKind, key, purpose string) error {
 	return reader.Record(v.viewer.ctx, kind, key, registry.ViaStatus)
 }
 
-func nameAndTown(p registry.PostalInfo) string {
-	parts := slices.DeleteFunc([]string{p.Organization, p.Name, p.City}, func(part string) bool { return part == "" })
-	return strings.Join(slices.Compact(parts), ", ")
-}
-
 // namesOf returns the different names and towns of contacts, or of versions of one.
 func (v *View) namesOf(contacts []*registry.Contact, purpose string) (string, error) {
 	var names []string
 	isRecorded := map[registry.ROID]bool{}
 	for _, c := range contacts {
-		if len(c.Postal) == 0 || slices.Contains(names, nameAndTown(c.Postal[0])) {
+		label := mailbox.LabelOf(mailbox.PostalOf(c))
+		if label == "" || slices.Contains(names, label) {
 			continue
 		}
 		if len(names) == maxNamesShown {
@@ -63,7 +60,7 @@ func (v *View) namesOf(contacts []*registry.Contact, purpose string) (string, er
 			}
 		}
 		isRecorded[c.ROID] = true
-		names = append(names, nameAndTown(c.Postal[0]))
+		names = append(names, label)
 	}
 	return strings.Join(names, "; "), nil
 }
@@ -145,26 +142,20 @@ func (v *View) MoneyOfCustomer(numbers ...uint64) string {
 	return strings.Join(append(parts, debts...), " and ")
 }
 
-// WhoIs returns the names and towns of a customer, "" if the viewer may not see them or none is stored.
+// WhoIs returns the label of a customer, "" if the viewer may not see it or none is stored.
 func (v *View) WhoIs(c *invoice.Customer, purpose string) (string, error) {
 	if !v.seesNames() {
 		return "", nil
 	}
-	var contacts []*registry.Contact
-	for _, id := range c.Contacts {
-		if contact, found := v.tx.Contact(registry.ContactID(id)); found {
-			contacts = append(contacts, contact)
-		}
-	}
-	if len(contacts) > 0 {
-		return v.namesOf(contacts, purpose)
+	if who := mailbox.CustomerWithNumber(v.tx, c.Number); who != nil {
+		return v.namesOf([]*registry.Contact{who.Main}, purpose)
 	}
 	for _, p := range v.tx.PaymentRequests(store.RequestsOfCustomer(c.Number), maxRequestsRead) {
 		if a, found := v.tx.PortalRequest(p.Application); found && a.Holder != nil {
 			if err := v.recordLook(registry.KindDomain, string(a.Name), history.PurposeOfRequest(a.ID)); err != nil {
 				return "", err
 			}
-			return nameAndTown(a.Holder.Postal), nil
+			return mailbox.LabelOf(a.Holder.Postal), nil
 		}
 		if former := v.contactWhenAsked(p); former != nil {
 			return v.namesOf([]*registry.Contact{former}, purpose)
@@ -192,7 +183,7 @@ func (v *View) contactWhenAsked(p *registry.PaymentRequest) (then *registry.Cont
 	return then
 }
 
-// CustomerToJoin describes a customer by their names, towns and money, for the preview of joining
+// CustomerToJoin describes a customer by their label and money, for the preview of joining
 // two customers.
 func (v *View) CustomerToJoin(number uint64) (string, error) {
 	c, err := v.Customer(number, "")

@@ -203,7 +203,7 @@ func newEPPUpdateContactCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 	f.StringVar(&email, "email", "", "new e-mail address")
 	if flags.house != nil {
 		f.BoolVar(&flags.house.isCorrection, "correction", false,
-			"keep the contact with its customer, and also change the customer's other contacts that have the old value")
+			"keep the contact with its customer, and give the new values to all of the customer's contacts")
 	}
 	f.StringVar(&auth, "auth", "", "new authInfo")
 	return cmd
