@@ -233,7 +233,7 @@ func TestPages(t *testing.T) {
 		texts  []string
 	}{
 		"/":                                {200, []string{`<label><span>Domain name`, `action="/lookup"`, `<html lang="en">`}},
-		"/lookup?name=one.example":         {200, []string{"Withheld for privacy</dt><dd><bdi>Full name, Organisation, Street and number, Postal code, City, Telephone, E-mail address", "Registered, with nothing pending", "ns1.one.example", "abuse@example.net", "BE"}},
+		"/lookup?name=one.example":         {200, []string{"Withheld for privacy</dt><dd><bdi>Full name, Organisation, Street and number, Postal code, City, Telephone, E-mail address", "No lock is set", "ns1.one.example", "abuse@example.net", "BE"}},
 		"/lookup?name=B%C3%BCcher.example": {200, []string{"bücher.example", "xn--bcher-kva.example", "None: the name does not work"}},
 		"/lookup?name=held.example":        {200, []string{"the name does not work at present. (clientHold)"}},
 		"/lookup?name=absent.example":      {404, []string{"absent.example is not registered here.", "It is available."}},

@@ -14,7 +14,11 @@ import (
 
 // alerts returns the alerts of a name, the most pressing first.
 func (v *visit) alerts(m mailbox.View, d *registry.Domain) []section {
-	return slices.Concat(v.transferAlert(m, d), v.paymentAlert(m, d), v.offerAlert(m, d), v.verificationAlert(m, d), v.serverAlert(m, d))
+	transfer, payment := v.transferAlert(m, d), v.paymentAlert(m, d)
+	if transfer != nil && payment != nil && payment[0].Urgent == "" {
+		payment = nil // a name that is leaving needs no renewal here
+	}
+	return slices.Concat(transfer, payment, v.offerAlert(m, d), v.verificationAlert(m, d), v.serverAlert(m, d))
 }
 
 func (v *visit) transferAlert(m mailbox.View, d *registry.Domain) []section {

@@ -20,7 +20,8 @@ func (v *visit) applicationSections(m mailbox.View) []section {
 	s := section{Title: v.text("apply.list")}
 	own := m.Payments()
 	for _, r := range m.Applications() {
-		listed := item{Title: idn.Display(string(r.Name)), Lines: []string{v.term(r.Years, money.Of(r.PriceMinor), r.Currency), v.text("apply.not_reserved")}}
+		listed := item{Title: idn.Display(string(r.Name)), Lines: v.holderLine(mailbox.LabelOf(r.Holder.Postal))}
+		listed.Lines = append(listed.Lines, v.term(r.Years, money.Of(r.PriceMinor), r.Currency), v.text("apply.not_reserved"))
 		if p, isBilled := own.Request(r.Payment); isBilled {
 			b := own.Bill(p)
 			listed.URL = pathTo("payments", p.Reference)
@@ -53,32 +54,44 @@ func (v *visit) withdrawalForm(m mailbox.View, r *registry.PortalRequest) *form 
 
 func withdrawApplication(v *visit) error { return v.withdraw(v.value("withdraw")) }
 
-// proposeHolder fills the form of an application with the details of a customer at the visitor's mailbox: the
+// holderForm is a form for a new holder, which the details of a known customer can fill.
+type holderForm struct {
+	// query leads back to the form.
+	query url.Values
+	// choiceText is the key of the text for a link that chooses a customer.
+	choiceText string
+	// giver is the contact that gives the name away, if there is one. Its customer is not proposed.
+	giver registry.ContactID
+}
+
+// proposeHolder fills the page's form with the details of a customer at the visitor's mailbox: the
 // one in the parameter "holder", or else the first that holds a name. It adds links that choose another holder.
-func (v *visit) proposeHolder(p *page, name registry.DomainName) error {
+func (v *visit) proposeHolder(p *page, f holderForm) error {
 	if v.session == nil {
 		return nil
 	}
 	return v.viewMailbox(func(m mailbox.View) error {
 		customers, err := m.Customers(v.ctx, m.IsEditable, customersOfPage)
-		var proposed *registry.Contact
+		var proposed *mailbox.Customer
 		var others []link
 		choice := func(text, holder string) link {
-			return link{Text: text, URL: "/apply?" + url.Values{"name": {string(name)}, "holder": {holder}}.Encode()}
+			f.query.Set("holder", holder)
+			return link{Text: text, URL: v.r.URL.EscapedPath() + "?" + f.query.Encode()}
 		}
+		isGiver := func(c *registry.Contact) bool { return c.ID.Key() == f.giver.Key() }
 		for _, c := range customers {
 			switch id := string(c.Main.ID); {
-			case len(m.TLDsHeld(c)) == 0:
+			case len(m.TLDsHeld(c)) == 0 || slices.ContainsFunc(c.Contacts, isGiver):
 			case proposed == nil && cmp.Or(v.value("holder"), id) == id:
-				proposed = c.Main
+				proposed = c
 			case len(others) < maxHoldersOffered:
-				others = append(others, choice(v.text("apply.for", "holder", titleOf(c.Main)), id))
+				others = append(others, choice(v.text(f.choiceText, "holder", titleOf(c)), id))
 			}
 		}
 		values := map[string]string{"email": m.Address()}
 		about := section{Links: others}
 		if proposed != nil {
-			maps.Copy(values, v.entriesOf(proposed))
+			maps.Copy(values, v.entriesOf(proposed.Main))
 			about.Text = []string{v.text("apply.proposed", "holder", titleOf(proposed))}
 			about.Links = append(others, choice(v.text("apply.other_holder"), "-"))
 		}
@@ -95,10 +108,13 @@ func (v *visit) proposeHolder(p *page, name registry.DomainName) error {
 
 // entriesOf returns what somebody would enter into holderFields to describe the contact.
 func (v *visit) entriesOf(c *registry.Contact) map[string]string {
-	postal := postalOf(c)
+	postal := mailbox.PostalOf(c)
 	entries := map[string]string{
 		"kind": string(c.Kind), "person": postal.Name, "org": postal.Organization,
 		"id_type": c.Identity.Type, "id_country": c.Identity.Country, "id_number": c.Identity.Number,
+	}
+	if c.Kind == "" && postal.Organization != "" {
+		entries["kind"] = string(registry.ContactOrganisation)
 	}
 	for _, f := range v.addressFields(c, nil) {
 		entries[f.Name] = f.Value

@@ -208,7 +208,7 @@ func showApplication(v *visit) (*page, error) {
 		Back:     &link{Text: v.text("search.title"), URL: "/?" + url.Values{"q": {string(name)}}.Encode()},
 		Sections: []section{{Text: v.texts("apply.about", "apply.privacy"), Form: &form{Button: v.text("apply.send"), Fields: fields}}},
 	}
-	return p, v.proposeHolder(p, name)
+	return p, v.proposeHolder(p, holderForm{query: url.Values{"name": {string(name)}}, choiceText: "apply.for"})
 }
 
 func apply(v *visit) error {

@@ -72,3 +72,9 @@ func TestHouseRegistrarAndLastContactEndALogin(t *testing.T) {
 		w.client().post(link).is(http.StatusNotFound)
 	}
 }
+
+func TestEveryListedRequestCanBeDownloaded(t *testing.T) {
+	if atOnce := limits[limitDocuments][0]; atOnce < maxRequestsListed {
+		t.Errorf("downloads stop after %v documents", atOnce)
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"cadastre/epp/orders"
 	"cadastre/fsm/core"
 	"cadastre/query/disclose"
+	"cadastre/query/mailbox"
 	"cadastre/registry"
 	"cadastre/registry/idn/unicode15"
 	"cadastre/registry/policy"
@@ -47,7 +48,7 @@ func showContacts(v *visit) (*page, error) {
 				Fields: []field{hidden("remove", string(link.Role)+":"+string(link.ID))},
 			}}
 			if c, found := tx.Contact(link.ID); found && c.Sponsor == v.domain.Sponsor {
-				entry.Title, entry.Lines = postalOf(c).Name, append(entry.Lines, c.MailAddress())
+				entry.Title, entry.Lines = mailbox.PostalOf(c).Name, append(entry.Lines, c.MailAddress())
 			}
 			present.Items = append(present.Items, entry)
 		}

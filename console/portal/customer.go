@@ -31,21 +31,46 @@ func (v *visit) namesUsing(m mailbox.View, contacts ...*registry.Contact) (names
 	return names
 }
 
-// titleOf returns what a contact is called on the site.
-func titleOf(c *registry.Contact) string {
-	p := postalOf(c)
-	if p.Name != "" && p.Organization != "" {
-		return p.Name + ", " + p.Organization
+// labelOf returns the label of the customer who has the contact. It returns "" if the mailbox has
+// only one customer, or if the contact is not one of its own.
+func (v *visit) labelOf(m mailbox.View, id registry.ContactID) string {
+	if v.labels == nil {
+		v.labels = map[string]string{}
+		v.hasSeveralCustomers = m.HasSeveralCustomers()
 	}
-	return cmp.Or(p.Name, p.Organization, c.MailAddress())
+	if label, isKnown := v.labels[id.Key()]; isKnown || !v.hasSeveralCustomers {
+		return label
+	}
+	if who := m.CustomerWithContact(id); who != nil {
+		for _, c := range who.Contacts {
+			v.labels[c.ID.Key()] = who.Label()
+		}
+	}
+	return v.labels[id.Key()]
 }
+
+// holderLine returns the line of a list that names a holder, or nothing for an empty label.
+func (v *visit) holderLine(label string) []string {
+	if label == "" {
+		return nil
+	}
+	return []string{v.text("names.holder", "holder", label)}
+}
+
+// titleOf returns a customer's label, or their e-mail address if they have none.
+func titleOf(who *mailbox.Customer) string { return cmp.Or(who.Label(), who.Main.MailAddress()) }
 
 // hasSameDetails reports whether two contacts have the same postal address and telephone number.
 func hasSameDetails(a, b *registry.Contact) bool {
-	return isSameAddress(postalOf(a), postalOf(b)) && a.Voice.Number == b.Voice.Number
+	return mailbox.IsSameAddress(mailbox.PostalOf(a), mailbox.PostalOf(b)) && a.Voice.Number == b.Voice.Number
 }
 
-func isSameAddress(a, b registry.PostalInfo) bool {
-	return slices.Equal(a.Street, b.Street) && a.City == b.City && a.StateProvince == b.StateProvince && a.PostalCode == b.PostalCode &&
-		a.CountryCode == b.CountryCode
+// detailsLines returns a contact's postal address and telephone number.
+func (v *visit) detailsLines(c *registry.Contact) (lines []string) {
+	postal := mailbox.PostalOf(c)
+	postal.Name, postal.Organization = "", ""
+	for _, f := range v.personFacts(&postal, c.Voice, "") {
+		lines = append(lines, f.Values...)
+	}
+	return lines
 }

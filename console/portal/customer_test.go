@@ -92,8 +92,8 @@ func TestApplicantSeesAndWithdrawsTheApplication(t *testing.T) {
 			id := w.apply("new.example", "nora@mail.test")
 			payment := "/payments/" + registry.RequestReference(id)
 			nora, bert := w.as("nora"), w.as("bert")
-			nora.get("/names").is(http.StatusOK, "Your applications new.example")
-			nora.get("/data").is(http.StatusOK, "Seeweg 3")
+			nora.get("/names").is(http.StatusOK, "Your applications new.example", "Holder: Jürg Müller, Zürich")
+			nora.get("/data").is(http.StatusOK, "Seeweg 3", "withdraw the application and apply again")
 			if isBilled {
 				nora.get("/payments").is(http.StatusOK, "To pay new.example")
 				nora.get(payment).is(http.StatusOK, "Withdraw the application")
@@ -103,6 +103,7 @@ func TestApplicantSeesAndWithdrawsTheApplication(t *testing.T) {
 			nora.post("/names", "withdraw", id).is(http.StatusSeeOther)
 			w.pass(time.Second)
 			nora.get("/names").is(http.StatusOK).lacks("new.example")
+			nora.get("/data").is(http.StatusOK, "no open application has your e-mail address")
 			if isBilled {
 				nora.get(payment).is(http.StatusOK, "Do not pay it")
 			}
@@ -260,4 +261,58 @@ func TestLoginLeadsToThePageOfAMail(t *testing.T) {
 	c.post(w.loginLink("holder@mail.test")).leadsTo(shop)
 	c.cookies[wantedCookie] = "//elsewhere.invalid/names"
 	c.post(w.loginLink("holder@mail.test")).leadsTo("/names")
+}
+
+func TestNamesakesKeepTheirAddresses(t *testing.T) {
+	w := newWorld(t)
+	w.shareMailbox()
+	c := w.as("ann")
+	c.get("/data").is(http.StatusOK, "Old 1 Bern", "Old 1a Bern", "Stored for of-ann")
+	c.get("/data/ann-1/change").is(http.StatusOK, "Do not change of-ann1.example, of-ann3.example, and keep: Old 1, Bern")
+	c.get("/data/piet/change").is(http.StatusOK).lacks("Do not change")
+	moved := []string{"street", "New 7", "city", "Thun", "country", "CH", "keep-ann-1", "yes"}
+	c.post("/data/ann-1/change", append(moved, "keep-ann-2", "yes")...).is(http.StatusUnprocessableEntity, "nothing was changed")
+	c.post("/data/ann-1/change", moved...).is(http.StatusSeeOther)
+	if got := w.streetOf("ann-1") + ", " + w.streetOf("ann-2") + ", " + w.streetOf("ann-3"); got != "Old 1, New 7, Old 1" {
+		t.Errorf("the contacts live at %s", got)
+	}
+}
+
+func TestOfferProposesTheRecipientsCustomers(t *testing.T) {
+	w := newWorld(t)
+	w.shareMailbox()
+	w.Must(`nic contact_create {"id": "works", "email": "ann@mail.test",
+		"postal": [{"type": "int", "name": "Wim", "organization": "Works", "city": "Thun", "country_code": "CH"}]}`,
+		`nic domain_create {"name": "works.example", "registrant": "works"}`)
+	ann := w.as("ann")
+	ann.post("/names/of-ann1.example/handover", "email", "ann@mail.test", "shared", "yes").is(http.StatusSeeOther)
+	link := w.link("ann@mail.test", "/accept")
+	ann.get(link).is(http.StatusOK, "the details of Piet Smit, Bern", "Accept for Works, Wim, Thun").lacks("Lund")
+	if a := ann.get(link + "&holder=works"); !strings.Contains(a.Body.String(), `value="organisation" selected`) {
+		t.Errorf("a company without a kind is not proposed as an organisation: %s", a.Body)
+	}
+	w.client().get(link).is(http.StatusOK).lacks("Piet")
+	w.as("bert").get(link).is(http.StatusOK).lacks("Piet", "Mx")
+}
+
+func TestUsedLinkLeadsToTheNames(t *testing.T) {
+	w := newWorld(t)
+	c := w.client()
+	c.post("/apply", person("name", "new.example", "years", "1", "email", "nora@mail.test")...)
+	link := w.link("nora@mail.test", "/confirm")
+	c.post(link).is(http.StatusOK)
+	for _, again := range []*answer{c.get(link), c.post(link), c.get("/accept?id=none&code=none")} {
+		again.is(http.StatusNotFound, "This link no longer works", "Log in to see your names and applications")
+	}
+}
+
+func TestLeavingNameAsksForNoRenewal(t *testing.T) {
+	w := newWorld(t)
+	w.billCustomers()
+	c := w.as("holder")
+	c.post(shop+"/renew", "years", "1").is(http.StatusSeeOther)
+	c.get(shop).is(http.StatusOK, "is on a payment request")
+	w.Must(`nic domain_update {"name": "shop.example", "auth_info": `+someCode+`}`,
+		`reg-a domain_transfer_request {"name": "shop.example", "auth_proof": `+someCode+`}`)
+	c.get(shop).is(http.StatusOK, "has asked to take over").lacks("is on a payment request")
 }

@@ -22,6 +22,8 @@ type failure struct {
 	Others []*failure
 	// isRateLimit is set if the request was not looked at, because its network has sent too many.
 	isRateLimit bool
+	// isDeadLink is set if a mailed link does not work.
+	isDeadLink bool
 }
 
 func (f *failure) Error() string { return f.Text }
@@ -32,7 +34,9 @@ func (v *visit) fail(status int, key string) error {
 
 func (v *visit) notFound() error { return v.fail(http.StatusNotFound, "error.not_found") }
 
-func (v *visit) deadLink() error { return v.fail(http.StatusNotFound, "error.link") }
+func (v *visit) deadLink() *failure {
+	return &failure{Status: http.StatusNotFound, Text: v.text("error.link"), isDeadLink: true}
+}
 
 func (v *visit) later() error { return v.fail(http.StatusServiceUnavailable, "error.later") }
 
@@ -102,8 +106,7 @@ func (v *visit) failureOf(err error) *failure {
 		status = http.StatusTooManyRequests
 		key = "error.too_many_open"
 	case refusal.Field == "link":
-		status = http.StatusNotFound
-		key = "error.link"
+		return v.deadLink()
 	case refusal.Field == "name" && is(registry.CodeObjectExists):
 		key = "error.taken"
 	default:
@@ -128,6 +131,9 @@ func (v *visit) errorPage(err error) *page {
 	p := &page{Title: v.text("error.title"), Status: f.Status, Failure: f}
 	if isPost && f.isTemporary() {
 		p.Sections = []section{{Text: v.texts("error.kept"), Form: v.sameForm()}}
+	} else if f.isDeadLink {
+		p.Title = v.text("login.dead")
+		p.Sections = []section{{Text: v.texts("error.link_used"), Links: []link{{Text: v.text("names.title"), URL: "/names", IsMain: true}}}}
 	} else if v.isOn && v.rdapRoot == "" {
 		p.Sections = []section{{Links: []link{{Text: v.text("site.home"), URL: "/"}}}}
 	}

@@ -4,6 +4,7 @@ import (
 	"crypto/hmac"
 	"encoding/base32"
 	"errors"
+	"net/url"
 	"slices"
 	"strconv"
 
@@ -141,10 +142,17 @@ func showOffer(v *visit) (*page, error) {
 		Text: []string{v.text("accept.about", "email", offer.Address), v.text("apply.privacy")},
 		Form: v.linkForm("accept.send", slices.Concat(v.holderFields(tld), v.termsFields(tld), []field{hidden("name", string(offer.Name))})...),
 	}}}
-	return p, v.view(func(tx *store.ReadTx) error {
+	isLoggedInAsRecipient := false
+	err = v.view(func(tx *store.ReadTx) error {
 		v.tellOfVariants(tx, &p.Sections[0], offer.Name)
+		isLoggedInAsRecipient = v.session != nil && v.session.Address() == tx.AddressKeyOf(offer.Address)
 		return nil
 	})
+	if err != nil || !isLoggedInAsRecipient {
+		return p, err
+	}
+	query := url.Values{"id": {v.value("id")}, "code": {v.value("code")}}
+	return p, v.proposeHolder(p, holderForm{query: query, choiceText: "accept.for", giver: offer.Contact})
 }
 
 func acceptName(v *visit) error {

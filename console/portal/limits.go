@@ -21,7 +21,9 @@ const (
 	limitLinks
 	limitApplications
 	limitDownloads
+	// limitDocuments allows a PDF for each request on the page of payments.
 	limitDocuments
+	limitCopies
 	limitReports
 	// limitAttempts bounds the applications and reports together with those that are refused.
 	limitAttempts
@@ -38,7 +40,8 @@ var limits = map[limit][2]float64{
 	limitLinks:        {20, 60},
 	limitApplications: {10, 10},
 	limitDownloads:    {5, 20},
-	limitDocuments:    {20, 120},
+	limitDocuments:    {200, 120},
+	limitCopies:       {20, 120},
 	limitReports:      {5, 5},
 	limitAttempts:     {60, 120},
 }

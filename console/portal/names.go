@@ -148,6 +148,7 @@ func (v *visit) listedName(tx *store.ReadTx, d *registry.Domain) item {
 		line = "names.expired_line"
 	}
 	_, others := v.states(namestate.Of(tx, d))
+	others = append(v.holderLine(v.labelOf(v.mailboxIn(tx), d.Registrant)), others...)
 	listed := item{
 		Title: idn.Display(string(d.Name)), URL: pathTo("names", string(d.Name)),
 		Lines: append(others, v.text(line, "date", v.date(d.ExpiresAt), "registrar", registrarFacts(tx, d.Sponsor)[0])),
@@ -216,6 +217,7 @@ func showName(v *visit) (*page, error) {
 		}
 		_, states := v.states(namestate.Of(tx, d))
 		about := section{Facts: facts(
+			v.fact("role.registrant", v.labelOf(v.mailboxIn(tx), d.Registrant)),
 			v.fact("name.state", append(states, v.locks(d)...)...), v.fact("name.registered", v.date(d.CreatedAt)),
 			v.fact(expiryLabel(d.ExpiresAt, tx.Now()), v.date(d.ExpiresAt)),
 			v.fact("name.registrar", registrarFacts(tx, d.Sponsor)...), v.fact("name.role", strings.Join(roleTexts, ", ")),

@@ -13,7 +13,7 @@ import (
 
 // showCopy shows a customer's downloads as people read them: the details over time, the names, and the mail.
 func showCopy(v *visit) (*page, error) {
-	if err := v.allow(limitDocuments); err != nil {
+	if err := v.allow(limitCopies); err != nil {
 		return nil, err
 	}
 	var details, mail []datedItem
@@ -46,11 +46,14 @@ func showCopy(v *visit) (*page, error) {
 		}
 		return nil
 	})
+	if err != nil {
+		return nil, err
+	}
 	sections := slices.DeleteFunc([]section{
 		{Title: v.text("data.versions"), Items: newestFirst(details)}, {Title: v.text("data.names"), Items: uses},
 		{Title: v.text("data.mail"), Items: newestFirst(mail)},
 	}, func(s section) bool { return s.Items == nil })
-	return v.dataPage("data.copy", append(sections, files)...), err
+	return v.dataPage("data.copy", append(sections, files)...)
 }
 
 type datedItem struct {

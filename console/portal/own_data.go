@@ -32,32 +32,51 @@ func ownDataRoutes() []route {
 func showOwnData(v *visit) (*page, error) {
 	p := &page{Title: v.text("data.title")}
 	return p, v.view(func(tx *store.ReadTx) error {
-		all, err := v.mailboxIn(tx).Customers(v.ctx, func(c *registry.Contact) bool { return c.ID.Key() > v.value("after") }, customersOfPage+1)
+		m := v.mailboxIn(tx)
+		all, err := m.Customers(v.ctx, func(c *registry.Contact) bool { return c.ID.Key() > v.value("after") }, customersOfPage+1)
+		var others []section
 		for _, who := range all[:min(len(all), customersOfPage)] {
-			p.Sections = append(p.Sections, v.customerSection(tx, who))
+			if m.IsEditable(who.Main) { // these stand first, below the message that a change is saved
+				p.Sections = append(p.Sections, v.customerSection(tx, who))
+			} else {
+				others = append(others, v.customerSection(tx, who))
+			}
 		}
+		p.Sections = append(p.Sections, others...)
 		if len(all) > customersOfPage {
 			after := url.Values{"after": {all[customersOfPage-1].Contacts[0].ID.Key()}}
 			p.Sections = append(p.Sections, section{Links: []link{{Text: v.text("site.next"), URL: "/data?" + after.Encode()}}})
 		}
-		if len(all) == 0 { // an applicant has no contact yet
-			for _, r := range house.ApplicationsOf(tx, v.session.Address()) {
-				p.Sections = append(p.Sections, section{Title: string(r.Name), Facts: v.personFacts(&r.Holder.Postal, r.Holder.Voice, r.Address)})
-			}
+		if len(all) == 0 {
+			p.Sections = v.applicantSections(m)
 		}
 		return err
 	})
 }
 
+// applicantSections shows the details in the applications of a visitor who has no contact.
+func (v *visit) applicantSections(m mailbox.View) (sections []section) {
+	for _, r := range m.Applications() {
+		sections = append(sections, section{Title: string(r.Name), Facts: v.personFacts(&r.Holder.Postal, r.Holder.Voice, r.Address)})
+	}
+	if sections == nil {
+		return []section{{Text: v.texts("data.none")}}
+	}
+	return append(sections, section{Text: v.texts("apply.correct"), Links: []link{{Text: v.text("apply.list"), URL: "/names"}}})
+}
+
 func (v *visit) contactFacts(c *registry.Contact) []fact {
-	postal := postalOf(c)
+	postal := mailbox.PostalOf(c)
 	return facts(append(v.personFacts(&postal, c.Voice, c.MailAddress()), v.fact("person.id_number", c.Identity.Number))...)
 }
 
 func (v *visit) customerSection(tx *store.ReadTx, who *mailbox.Customer) section {
 	m := v.mailboxIn(tx)
 	c := who.Main
-	s := section{Title: titleOf(c)}
+	s := section{Title: titleOf(who)}
+	if desk, found := tx.HouseRegistrar(); found && c.Sponsor != desk.ID {
+		s.Title = v.text("data.at_registrar", "holder", s.Title, "registrar", registrarFacts(tx, c.Sponsor)[0])
+	}
 	confirmed := "data.not_confirmed"
 	if open := who.Those(func(c *registry.Contact) bool { return house.MayConfirmAddress(tx, c) }); len(open) > 0 {
 		s.Form = &form{Action: pathTo("data", string(open[0].ID), "confirm"), Button: v.text("data.confirm")}
@@ -72,6 +91,11 @@ func (v *visit) customerSection(tx *store.ReadTx, who *mailbox.Customer) section
 	accepted.Values = slices.Compact(slices.Sorted(slices.Values(accepted.Values)))
 	s.Facts = facts(append(v.contactFacts(c), v.fact("data.confirmed", v.text(confirmed)), v.fact("data.names", v.namesUsing(m, who.Contacts...)...),
 		accepted, v.fact("name.registrar", registrarFacts(tx, c.Sponsor)...))...)
+	for _, group := range who.Group(hasSameDetails)[1:] {
+		if names := v.namesUsing(m, group...); len(names) > 0 {
+			s.Facts = append(s.Facts, fact{Label: v.text("data.stored_for", "names", strings.Join(names, ", ")), Values: v.detailsLines(group[0])})
+		}
+	}
 	s.Warning = strings.Join(v.customerWarnings(tx, who), " ")
 	path := func(below string) string { return pathTo("data", string(c.ID), below) }
 	if m.IsEditable(c) {
@@ -142,8 +166,16 @@ func (v *visit) proposeForCustomer(needs func(*store.ReadTx, *registry.Contact) 
 	return v.proposeAll(commands)
 }
 
-func (v *visit) dataPage(title string, sections ...section) *page {
-	return &page{Title: v.text(title), Back: &link{Text: v.text("data.title"), URL: "/data"}, Sections: sections}
+// dataPage returns a page about the customer of the contact in the URL path. It names them if the
+// mailbox has several.
+func (v *visit) dataPage(title string, sections ...section) (*page, error) {
+	p := &page{Title: v.text(title), Back: &link{Text: v.text("data.title"), URL: "/data"}, Sections: sections}
+	return p, v.viewMailbox(func(m mailbox.View) error {
+		if label := v.labelOf(m, v.contact.ID); label != "" {
+			p.Sections[0].Title = strings.TrimSuffix(label+": "+p.Sections[0].Title, ": ")
+		}
+		return nil
+	})
 }
 
 func erasureRequestsOf(tx *store.ReadTx, who *mailbox.Customer) (all []*registry.PortalRequest) {
@@ -173,7 +205,10 @@ func showErasure(v *visit) (*page, error) {
 		}
 		return nil
 	})
-	return v.dataPage("erasure.title", s), err
+	if err != nil {
+		return nil, err
+	}
+	return v.dataPage("erasure.title", s)
 }
 
 // askForErasure makes a request for each contact of a customer, or withdraws those requests.

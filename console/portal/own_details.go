@@ -34,14 +34,44 @@ func showDetails(v *visit) (*page, error) {
 			s.Warning = v.text("details.locked", "names", strings.Join(names, ", "))
 		}
 		s.Form.Fields, err = v.detailsFields(m, who)
+		s.Form.Fields = append(s.Form.Fields, v.keepFields(m, who)...)
 		return err
 	})
-	return v.dataPage("details.title", s), err
+	if err != nil {
+		return nil, err
+	}
+	return v.dataPage("details.title", s)
 }
 
-// changeDetails gives all contacts of a customer that are not locked a new postal address and telephone number. It
-// changes neither the name, since another name means another holder, nor the e-mail address, since that is what
-// the visitor logs in with. The page that follows names what has kept the old details.
+// keepFields returns a box for each different address of a customer, with which its names keep it.
+// Two people with one name and one mailbox are one customer, and this is how they stay apart.
+func (v *visit) keepFields(m mailbox.View, who *mailbox.Customer) (fields []field) {
+	for _, group := range who.Group(hasSameDetails) {
+		group = slices.DeleteFunc(group, func(c *registry.Contact) bool { return !m.IsChangeable(c) })
+		if names := v.namesUsing(m, group...); len(names) > 0 {
+			label := v.text("details.keep", "names", strings.Join(names, ", "), "details", strings.Join(v.detailsLines(group[0]), ", "))
+			fields = append(fields, field{Name: keepFieldOf(group[0]), Type: "checkbox", Value: "yes", Label: label})
+		}
+	}
+	if len(fields) < 2 {
+		return nil
+	}
+	return fields
+}
+
+func keepFieldOf(c *registry.Contact) string { return "keep-" + c.ID.Key() }
+
+// contactsToChange returns the customer's editable contacts, without those whose box says to keep their details.
+func (v *visit) contactsToChange(m mailbox.View, who *mailbox.Customer) []*registry.Contact {
+	kept := who.Those(func(c *registry.Contact) bool { return v.value(keepFieldOf(c)) != "" })
+	return who.Those(func(c *registry.Contact) bool {
+		return m.IsEditable(c) && !slices.ContainsFunc(kept, func(k *registry.Contact) bool { return hasSameDetails(c, k) })
+	})
+}
+
+// changeDetails gives all contacts of a customer that are neither locked nor kept a new postal address and telephone
+// number. It changes neither the name, since another name means another holder, nor the e-mail address, since that
+// is what the visitor logs in with. The page that follows names what has kept the old details.
 func changeDetails(v *visit) error {
 	var steps []step
 	var isAnyDone bool
@@ -52,7 +82,11 @@ func changeDetails(v *visit) error {
 		}
 		v.contact = who.Main // whose telephone number the form has shown
 		postal, voice, err := v.parsePerson(fields)
-		for _, c := range who.Those(m.IsEditable) {
+		contacts := v.contactsToChange(m, who)
+		if len(contacts) == 0 {
+			return v.invalid("", "details.all_kept")
+		}
+		for _, c := range contacts {
 			change := detailsChange(c, &postal, voice)
 			if change == nil {
 				isAnyDone = true
@@ -95,7 +129,7 @@ func answerDetails(_ *visit, result *fsmpb.Result) (*page, error) {
 func detailsChange(c *registry.Contact, postal *eppxml.PostalInfo, voice string) *eppxml.ContactChg {
 	old, a := &c.Postal[0], &postal.Addr
 	typed := registry.PostalInfo{Street: a.Street, City: a.City, StateProvince: a.SP, PostalCode: a.PC, CountryCode: a.CC}
-	if isSameAddress(*old, typed) && voice == c.Voice.Number {
+	if mailbox.IsSameAddress(*old, typed) && voice == c.Voice.Number {
 		return nil
 	}
 	change := &eppxml.ContactChg{PostalInfos: []eppxml.PostalInfoChg{{Type: old.Type, Addr: a}}}

@@ -43,6 +43,7 @@ func TestPastedDSRecords(t *testing.T) {
 		fmt.Sprintf("shop.example. in ds 1 13 2 %s%[1]s ; old\r\nshop.example. 3600 IN DS 2 13 2 (\r\n  %[1]s\r\n  %[1]s )", half)).leadsTo(saved)
 	c.post(shop+"/dnssec", "records", "blog.example. 3600 IN DS 3 13 2 "+half+half).
 		is(http.StatusUnprocessableEntity, "belongs to blog.example., and not to shop.example")
+	c.post(shop+"/dnssec", "records", "257 3 13 "+strings.Repeat("mdsx", 21)+"mA==").is(http.StatusUnprocessableEntity, "That is a DNSKEY record")
 	c.post(shop+"/dnssec", "records", "; no answer").is(http.StatusUnprocessableEntity, "“; no answer” is not such a record")
 	if ds := w.domain("shop.example").DS; len(ds) != 2 || ds[0].KeyTag != 1 || ds[1].KeyTag != 2 || len(ds[1].Digest) != 32 {
 		t.Errorf("the name has the records %+v", ds)

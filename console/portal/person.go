@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
 	"cadastre/query/listing"
+	"cadastre/query/mailbox"
 	"cadastre/query/typed"
 	"cadastre/registry"
 )
@@ -22,7 +23,7 @@ const maxLineChars, maxPostalCodeChars = 255, 16
 // addressFields returns the form fields for a postal address and a telephone number, filled in from
 // c. required is the policy's required_fields.
 func (v *visit) addressFields(c *registry.Contact, required []string) []field {
-	p := postalOf(c)
+	p := mailbox.PostalOf(c)
 	street := make([]string, 3)
 	copy(street, p.Street)
 	fields := []field{
@@ -185,17 +186,6 @@ func (v *visit) parseHolder(tld *registry.TLD) (*fsmpb.PortalHolder, error) {
 	holder := house.HolderToProto(h)
 	holder.TermsVersion = tld.Policy.PortalTermsVersion
 	return holder, nil
-}
-
-// postalOf returns the contact's localised postal information, or else the only form that it has.
-func postalOf(c *registry.Contact) (shown registry.PostalInfo) {
-	for _, p := range c.Postal {
-		shown = p
-		if p.Type == eppxml.PostalLoc {
-			break
-		}
-	}
-	return shown
 }
 
 func (v *visit) personFacts(p *registry.PostalInfo, voice registry.Phone, email string) []fact {

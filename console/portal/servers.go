@@ -13,6 +13,7 @@ import (
 	"cadastre/registry/idn"
 	"cadastre/registry/policy"
 	"cadastre/store"
+	"cadastre/zone"
 )
 
 func serverRoutes() []route {
@@ -183,16 +184,31 @@ func (v *visit) parseSigners() ([]string, error) {
 	if v.value("records") == "" {
 		return nil, nil
 	}
-	records := typed.Signers(strings.ToValidUTF8(v.r.Form.Get("records"), "\uFFFD"), v.tld.Policy.KeyDataInterface)
+	pasted := strings.ToValidUTF8(v.r.Form.Get("records"), "\uFFFD")
+	records := typed.Signers(pasted, v.tld.Policy.KeyDataInterface)
 	signers, err := orders.ParseSigners(v.tld, v.domain.Name, records)
 	switch refused, isRefused := errors.AsType[*registry.Error](err); {
 	case !isRefused:
 		return signers, err
 	case refused.Code == registry.CodeParameterPolicy:
 		return nil, v.invalid("records", "dnssec.other_name", "other", refused.Value, "name", idn.Display(string(v.domain.Name)))
+	case v.tld.Policy.KeyDataInterface && v.isDS(pasted):
+		return nil, v.invalid("records", "dnssec.wants_keys")
+	case !v.tld.Policy.KeyDataInterface && v.isKeys(pasted):
+		return nil, v.invalid("records", "dnssec.wants_ds")
 	default:
 		return nil, v.invalid("records", "dnssec.invalid", "line", refused.Value)
 	}
+}
+
+func (v *visit) isDS(text string) bool {
+	_, err := typed.DS(v.domain.Name, text)
+	return err == nil
+}
+
+func (v *visit) isKeys(text string) bool {
+	_, err := zone.ParseKeys(v.domain.Name, typed.Signers(text, true))
+	return err == nil
 }
 
 func setSigners(v *visit) error {

@@ -52,6 +52,10 @@ type visit struct {
 	tld     *registry.TLD
 	rights  house.PortalRights
 
+	// labels and hasSeveralCustomers keep what labelOf has read. The key is that of a contact's id.
+	labels              map[string]string
+	hasSeveralCustomers bool
+
 	// browser is the value of the browser's cookie, and isKnownBrowser is set if the request had it.
 	browser        string
 	isKnownBrowser bool

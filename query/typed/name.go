@@ -124,7 +124,7 @@ var serverLabel = regexp.MustCompile(`(?i)(^|[\s,;])(?:(?:primary|secondary)(?: 
 // Servers reads a list of name servers, each of which may be followed by its IP addresses.
 func Servers(text string) (servers []registry.HostAttribute, err error) {
 	for _, word := range Words(serverLabel.ReplaceAllString(Text(text), "$1")) {
-		address, notAddress := netip.ParseAddr(word)
+		address, notAddress := netip.ParseAddr(strings.Trim(word, "()[]"))
 		isAddress := notAddress == nil && address.Zone() == ""
 		path, _ := besideHost(word)
 		switch {

@@ -202,7 +202,9 @@ func TestServers(t *testing.T) {
 			"ns1.host.example, ns2.host.example.", "Nameserver 1: ns1.host.example\nNameserver 2: ns2.host.example", "NS1: ns1.host.example NS2:ns2.host.example",
 			"Primary name server: ns1.host.example; Secondary: ns2.host.example", "https://ns1.host.example/, ns2.host.example/",
 		},
-		"[{www.shop.example [192.0.2.1 2001:db8::1]}]": {"www.shop.example 192.0.2.1 2001:DB8::1"},
+		"[{www.shop.example [192.0.2.1 2001:db8::1]}]": {
+			"www.shop.example 192.0.2.1 2001:DB8::1", "www.shop.example (192.0.2.1, 2001:db8::1)", "www.shop.example [192.0.2.1] [2001:db8::1]",
+		},
 		twofold: {"ns1.host.example/ns2.host.example", "ns1.shop.example/192.0.2.1", "https://ns1.host.example/ns2", "https://ns1.host.example/,ns2.host.example"},
 		refused: {"192.0.2.1", "ns1.shop.example 192.0.2.300", "ns1.shop.example 2001:db8::g", "ns_1.host.example"},
 	})
