@@ -26,7 +26,8 @@ func TestStoryAmountsThatAreShownHappen(t *testing.T) {
 	pay := "/billing/requests/pay?request=" + reference
 	look("booking", pay+"&amount=2420&preview=1", "2,395.80 EUR too much")
 	bookkeeper.get(pay).submit(showChanges, "amount", "24.20").lacks("too much")
-	bookkeeper.get(pay).submit(showChanges, "amount", "2420").submit("Book 2,420.00 EUR", "reason", "cash")
+	bookkeeper.get(pay).submit(showChanges, "amount", "2420").submit("Book 2,420.00 EUR", "reason", "cash").
+		has("Booked 2,420.00 EUR. Registered sold.example.", "Pay back 2,395.80 EUR")
 	s.run(t, "clock", "advance", "1m")
 	bookkeeper.get(customer).follow("Take back").submit(showChanges, "text", "Mistyped").
 		submit("Take back 2,420.00 EUR").has("Customer 1", "Took back 2,420.00 EUR").lacks("Take back")

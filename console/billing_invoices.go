@@ -107,7 +107,7 @@ func (req *request) invoiceRow(v *visible.View, i *store.Invoice, open invoice.O
 	} else if !s.Recovered {
 		number.URL, ubl = home+pathTo("invoices", s.Number+".pdf"), cell{Text: "XML", URL: home + pathTo("invoices", s.Number+".xml")}
 	}
-	if i.Net.IsPositive() {
+	if i.Net.IsPositive() && !v.IsFullyCredited(i) {
 		correct = linkCell(req.allowedLink("Credit note", withQuery(home+"/book", "kind", "credit", "invoice", s.Number)))
 	}
 	buyer := cell{Text: s.Registrar}

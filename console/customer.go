@@ -121,7 +121,7 @@ func (p *customerPage) headline() (head, error) {
 	}
 	for _, a := range c.Accounts {
 		if free := invoice.Repayable(a.Credit, a.Reserved, a.Currency); free != "" {
-			h.Actions = append(h.Actions, link{Text: "Pay back " + a.Currency, URL: repaymentAddress(a.Request, free)})
+			h.Actions = append(h.Actions, link{Text: "Pay back " + groupDigits(free) + " " + a.Currency, URL: repaymentAddress(a.Request, free)})
 		}
 	}
 	join := withQuery(joinPath, "into", fmt.Sprint(c.Number))

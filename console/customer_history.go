@@ -65,11 +65,9 @@ func (p *customerPage) eventsOfRequest(stored *registry.PaymentRequest, r *invoi
 	for _, i := range p.v.RequestInvoices(stored) {
 		cells := p.invoiceRow(p.v, i, invoice.OpenInvoice{}).Cells
 		s := invoice.Summary(i)
-		issued := customerEvent{day: s.IssuedOn, what: cells[1].Text, amount: s.Total + " " + s.Currency, reference: cells[0]}
-		if !p.v.IsFullyCredited(i) {
-			issued.action = cells[len(cells)-1]
-		}
-		events = append(events, issued)
+		events = append(events, customerEvent{
+			day: s.IssuedOn, what: cells[1].Text, amount: s.Total + " " + s.Currency, reference: cells[0], action: cells[len(cells)-1],
+		})
 	}
 	slices.Reverse(events)
 	return events

@@ -165,17 +165,24 @@ func (req *request) planRequestBooking(verb string) (*plan, error) {
 		}
 	}
 	amount := formatMoney(money.Of(book.GetAmountMinor()), r.Currency)
+	button := "Book " + amount
+	done := "Booked " + amount + "."
+	if verb == "repay" {
+		repaid := formatMoney(money.Of(book.GetAmountMinor()).Neg(), r.Currency)
+		button = "Record a repayment of " + repaid
+		done = "Recorded a repayment of " + repaid + "."
+	}
 	return &plan{
-		Button: "Book " + amount, Dangerous: true, Warnings: excessWarnings(r, money.Of(book.GetAmountMinor())), Commands: []*fsmpb.Command{command},
+		Button: button, Dangerous: true, Warnings: excessWarnings(r, money.Of(book.GetAmountMinor())), Commands: []*fsmpb.Command{command},
 		Do: func() (*outcome, error) {
 			result, err := req.execute(command)
 			if number := result.GetWaitingPayment(); number != 0 {
 				return &outcome{Message: fmt.Sprintf("Not booked yet: it waits as payment %d. Assign or dismiss it here.", number), Next: paymentsPath}, err
 			}
-			if !money.Of(book.GetAmountMinor()).IsPositive() || r.State != invoice.RequestUnpaid {
-				return &outcome{Message: "Booked " + amount + "."}, err
+			if err != nil {
+				return nil, err
 			}
-			return &outcome{Message: "Booked " + amount + ". Once the request is paid in full, Cadastre carries it out and mails the invoice."}, err
+			return req.reportBooking(r, done), nil
 		},
 		Rows:  []difference{{Subject: r.Reference + " for " + strings.Join(r.Names(), ", "), Before: r.Due + " due, with a balance of " + r.Balance, After: amount}},
 		Lines: []string{req.reasoned(append([]string{"billing", verb, r.Reference}, flags...)...)},

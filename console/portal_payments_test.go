@@ -200,6 +200,6 @@ func (p *portalStory) staffSeeTheCustomer(t *testing.T) {
 func (p *portalStory) moneyComesAndGoesByHand(t *testing.T, reference string) {
 	p.run(t, "billing", "pay", strings.ToLower(reference), "--amount", "5", "--reference", "CASH-1")
 	p.run(t, "billing", "repay", reference, "--amount", "2")
-	p.as(t, "operator").get("/billing/requests?show=credit").follow("Record").submit(showChanges).has("Book −3.00 EUR")
+	p.as(t, "operator").get("/billing/requests?show=credit").follow("Record").submit(showChanges).has("Record a repayment of 3.00 EUR")
 	wantMatch(t, p.run(t, "billing", "requests", reference), `(?s)done .* 3.00 .*CASH-1.*-2.00.*INV-000001`)
 }

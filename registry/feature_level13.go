@@ -17,10 +17,5 @@ const (
 	LevelPaysLaterOrder uint32 = 13
 )
 
-// Bank statements.
-const (
-	// LevelRowsWithoutBalances recognises the rows of a CSV statement, whether or not an earlier import had its balances.
-	LevelRowsWithoutBalances uint32 = 13
-	// LevelNoGuessedParts no longer takes later bookings by hand for the parts of a dismissed payment.
-	LevelNoGuessedParts uint32 = 13
-)
+// LevelNoGuessedParts no longer takes later bookings by hand for the parts of a dismissed payment.
+const LevelNoGuessedParts uint32 = 13

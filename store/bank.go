@@ -98,7 +98,7 @@ type BankPayment struct {
 	// IsByHand is set if a clerk or a card provider reported it.
 	IsByHand bool
 	// DismissedAt is when staff dismissed the payment, and DismissedAfter is the last ledger row at
-	// that time.
+	// that time. They are set up to level 12.
 	DismissedAt    time.Time
 	DismissedAfter uint64
 	// Payer and Text help a person to decide, and are empty unless the payment waits.

@@ -44,6 +44,13 @@ func (v *visit) paymentAlert(m mailbox.View, d *registry.Domain) []section {
 	s.Urgent, _ = v.states(m.States(d))
 	p, b := m.RequestToPay(d)
 	switch {
+	case p != nil && v.explainNoAmount(own, p, b) != "":
+		if b.IsKeptForChoice { // the name's state would say that it may be too late
+			s.Urgent = v.text("payments.choose")
+		} else if s.Urgent == "" {
+			s.Warning = v.text("renew.not_ordered")
+		}
+		s.Links = []link{{Text: v.text("renew.choose"), URL: pathTo("payments", p.Reference), IsMain: true}}
 	case p != nil && b.Due.IsPositive():
 		amount := v.price(b.Due, p.Currency)
 		due := v.text("name.unpaid", "amount", amount, "date", v.date(b.PayBy))

@@ -6,6 +6,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
+	"cadastre/query/mailbox"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/registry/money"
@@ -17,11 +18,11 @@ const tickPrefix = "keep:"
 
 // choiceSections returns the form in which the customer ticks the names to keep. It returns nil if c is nil, or if there
 // is nothing to choose.
-func (v *visit) choiceSections(c *invoice.NameChoice) []section {
+func (v *visit) choiceSections(m mailbox.View, c *invoice.NameChoice) []section {
 	if c == nil || !c.IsWorthOffering() {
 		return nil
 	}
-	s := section{Title: v.text("renew.due"), Text: v.texts("renew.choose_about")}
+	s := section{Title: v.text("renew.due"), Text: append(v.holderLine(v.labelOf(m, c.Contact)), v.text("renew.choose_about"))}
 	if c.Credit.IsPositive() {
 		s.Warning = v.text("renew.credit_waits", "amount", v.price(c.Credit, c.Currency))
 	}

@@ -244,13 +244,3 @@ func (v *visit) viewMailbox(read func(mailbox.View) error) error {
 func (v *visit) viewOwn(read func(invoice.SiteCustomer) error) error {
 	return v.view(func(tx *store.ReadTx) error { return read(v.customerIn(tx)) })
 }
-
-// viewOwnContacts is like viewOwn, and also passes the contacts that the site lists for the
-// visitor.
-func (v *visit) viewOwnContacts(read func(invoice.SiteCustomer, []*registry.Contact)) error {
-	return v.view(func(tx *store.ReadTx) error {
-		contacts, _, err := v.listedContacts(tx)
-		read(v.customerIn(tx), contacts)
-		return err
-	})
-}

@@ -14,6 +14,7 @@ import (
 	"cadastre/query/mailbox"
 	"cadastre/registry"
 	"cadastre/registry/idn"
+	"cadastre/store"
 )
 
 // maxRequestsListed bounds the payment requests on the page: ten years of a customer with twenty names.
@@ -37,12 +38,15 @@ func (v *visit) reachesRequest(own invoice.SiteCustomer) (found bool) {
 func listPayments(v *visit) (*page, error) {
 	due, paid, void := section{Title: v.text("payments.open")}, section{Title: v.text("payments.done")}, section{Title: v.text("payments.old"), IsFolded: true}
 	var choices []section
-	err := v.viewOwnContacts(func(own invoice.SiteCustomer, contacts []*registry.Contact) {
+	err := v.view(func(tx *store.ReadTx) error {
+		m := v.mailboxIn(tx)
+		own := m.Payments()
+		contacts, _, err := v.listedContacts(tx)
 		requests := own.RequestsOfApplications()
 		for _, c := range contacts {
 			requests = append(requests, own.Requests(c, maxRequestsListed+1)...)
 			for _, choice := range own.Choices(c) {
-				choices = append(choices, v.choiceSections(choice)...)
+				choices = append(choices, v.choiceSections(m, choice)...)
 			}
 		}
 		slices.SortStableFunc(requests, func(a, b *registry.PaymentRequest) int { return b.CreatedAt.Compare(a.CreatedAt) })
@@ -58,10 +62,11 @@ func listPayments(v *visit) (*page, error) {
 			} else if state == invoice.RequestVoid && !b.Balance.IsPositive() && len(own.Invoices(p)) == 0 {
 				s = &void
 			}
-			s.Items = append(s.Items, v.listedRequest(own, p, b))
+			s.Items = append(s.Items, v.listedRequest(m, p, b))
 		}
 		// A request that asks for no amount has no button, and goes last.
 		slices.SortStableFunc(due.Items, func(a, b item) int { return len(b.Links) - len(a.Links) })
+		return err
 	})
 	if due.Items == nil && paid.Items == nil && void.Items == nil {
 		due = section{Text: v.texts("payments.none")}
@@ -74,7 +79,8 @@ func listPayments(v *visit) (*page, error) {
 
 // listedRequest returns the list item for a payment request, under its first name. Its last line names the
 // invoice or, until there is one, the request.
-func (v *visit) listedRequest(own invoice.SiteCustomer, p *registry.PaymentRequest, b *invoice.Bill) item {
+func (v *visit) listedRequest(m mailbox.View, p *registry.PaymentRequest, b *invoice.Bill) item {
+	own := m.Payments()
 	items := shownItems(p, b)
 	listed := item{Title: idn.Display(string(items[0].Name)), URL: pathTo("payments", p.Reference), Lines: v.itemTexts(p, b, len(items) > 1)}
 	if len(items) > 1 {
@@ -95,8 +101,21 @@ func (v *visit) listedRequest(own invoice.SiteCustomer, p *registry.PaymentReque
 	if all := own.Invoices(p); len(all) > 0 {
 		document = v.documentTitle(all[0].Number, all[0].Corrects)
 	}
-	listed.Lines = append(listed.Lines, document)
+	listed.Lines = slices.Concat(v.describePayer(m, p), listed.Lines, []string{document})
 	return listed
+}
+
+// describePayer returns the line that says whose a request is, if the mailbox has several customers.
+func (v *visit) describePayer(m mailbox.View, p *registry.PaymentRequest) []string {
+	if p.Contact != "" {
+		return v.holderLine(v.labelOf(m, p.Contact))
+	}
+	for _, application := range m.Applications() {
+		if application.ID == p.Application && m.HasSeveralCustomers() {
+			return v.holderLine(mailbox.LabelOf(application.Holder.Postal))
+		}
+	}
+	return nil
 }
 
 // explainNoAmount says why the site asks for no amount for an unpaid request. It returns "" if the site does ask.
@@ -198,12 +217,13 @@ func showPayment(v *visit) (*page, error) {
 		b := own.Bill(v.payment)
 		file := pathTo("payments", v.payment.Reference, "pdf")
 		s = v.billSection(v.payment, b)
-		choice = v.choiceSections(own.ChoiceOf(v.payment))
+		choice = v.choiceSections(m, own.ChoiceOf(v.payment))
 		if why := v.explainNoAmount(own, v.payment, b); why != "" {
 			s = section{Text: []string{why}}
 		} else if b.Due.IsPositive() {
 			s.Links = append(s.Links, link{Text: v.text("payments.download"), URL: file})
 		}
+		s.Text = append(v.describePayer(m, v.payment), s.Text...)
 		if order := own.UnpaidOrderBeside(v.payment, b); order != nil {
 			amount := v.price(own.Bill(order).Due, order.Currency)
 			s.Links = []link{{Text: v.text("payments.pay", "amount", amount), URL: pathTo("payments", order.Reference), IsMain: true}}

@@ -5,6 +5,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
+	"cadastre/query/mailbox"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/registry/money"
@@ -47,7 +48,8 @@ func renewalTitle(d *registry.Domain) string {
 }
 
 func showRenewal(v *visit) (p *page, err error) {
-	err = v.viewOwn(func(own invoice.SiteCustomer) error {
+	err = v.viewMailbox(func(m mailbox.View) error {
+		own := m.Payments()
 		terms := v.renewalTerms(own)
 		if len(terms) == 0 {
 			return registry.CodeStatusProhibits
@@ -57,7 +59,7 @@ func showRenewal(v *visit) (p *page, err error) {
 			s.Facts = []fact{v.fact("payments.for", v.itemLines(item, v.tld.Policy.Currency, false)...)}
 		}
 		for _, open := range own.RequestsOfName(v.domain) {
-			listed := v.listedRequest(own, open, own.Bill(open))
+			listed := v.listedRequest(m, open, own.Bill(open))
 			listed.Links = nil // the form has the page's button
 			s.Items = append(s.Items, listed)
 		}
