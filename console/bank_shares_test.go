@@ -92,6 +92,34 @@ func TestStorySurplusWaitsForAChoice(t *testing.T) {
 	s.run(t, "check")
 }
 
+// TestStoryClerkAsksWhichNamesToKeep has a baker pay for one of three names, without saying which.
+func TestStoryClerkAsksWhichNamesToKeep(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, 1, "--clock", "2027-03-10T10:00:00Z")
+	s.run(t, "registrar", "create", "house", "--house", "--tld", "example")
+	s.billCustomers(t)
+	s.run(t, "house", "create", "contact", "baker", "--name", "Bea Brot", "--city", "Bern", "--cc", "CH", "--email", "baker@mail.test")
+	for _, id := range []string{"bread", "cake", "pie"} {
+		s.run(t, "house", "create", "domain", id+".example", "--registrant", "baker")
+	}
+	s.run(t, "clock", "set", "2028-03-01T10:00:00Z")
+	reference := regexp.MustCompile(`RF\d{18}`).FindString(s.run(t, "billing", "requests", "--contact", "baker"))
+	s.run(t, "billing", "pay", reference, "--amount", "12.10")
+	s.run(t, "clock", "set", "2028-05-05T10:00:00Z")
+
+	operator := s.as(t, "operator")
+	held := operator.get("/billing/requests?show=held").has("bread.example is past its deadline", "Ask the holder")
+	operator.get("/billing/requests/release").has("No such name waits")
+	held.follow("Release").has("bread.example", "Is deleted at its deadline", "Release 3 names")
+	form := held.follow("Choose names").has("credit of 12.10 EUR waits")
+	form.submit(showChanges).has("Tick at least one name")
+	form.submit(showChanges, "names", "cake.example").has("cake.example", "asks for 0.00 EUR").submit("Order 1 name").has("The names are ordered")
+	s.run(t, "clock", "advance", "1s")
+	wantMatch(t, s.run(t, "billing", "requests", "--contact", "baker"), `done .* cake.example`)
+	operator.get("/billing/requests?show=held").lacks("Ask the holder")
+	s.run(t, "check")
+}
+
 // TestStoryClerkAssignsWrongly has a florist drop a digit, and a clerk give her payment to the baker.
 func TestStoryClerkAssignsWrongly(t *testing.T) {
 	t.Parallel()

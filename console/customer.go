@@ -171,7 +171,10 @@ func (p *customerPage) toDoSection() recordSection {
 		for _, held := range r.Held {
 			add(held.Sentence(), "Show the request", requestAddress(r.Reference))
 		}
-		if r.State == invoice.RequestUnpaid {
+		if r.OffersChoice() {
+			add("Ask which names of "+r.Reference+" the customer wants to keep.", "Choose names", withQuery(chooseNamesPath, "request", r.Reference))
+		}
+		if r.State == invoice.RequestUnpaid && r.Order == "" {
 			due := strings.TrimSuffix(r.Due+" "+r.Currency+" due by "+longDay(r.PayBy), " due by ")
 			add(itemsText(&r)+": "+due+", with the reference "+r.Reference+".",
 				"Book a payment", withQuery(paymentRequestsPath+"/pay", "request", r.Reference, "amount", r.Due))

@@ -34,7 +34,7 @@ func chooseNames(req *request) (*change, error) {
 	for _, name := range choice.Names {
 		price := priceText(&name.PaymentItem, choice.Currency)
 		if name.IsCovered && name.Operation == registry.OperationRestore { // money that came in time spares the fee
-			price = "the credit is enough for it"
+			price += ", or nothing more if only this name is kept"
 		}
 		label := operationText(string(name.Operation)) + " " + displayOrderName(string(name.Name)) + ", " + price
 		ticks.Options = append(ticks.Options, option{string(name.Name), label})

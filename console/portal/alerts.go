@@ -44,11 +44,13 @@ func (v *visit) paymentAlert(m mailbox.View, d *registry.Domain) []section {
 	s.Urgent, _ = v.states(m.States(d))
 	p, b := m.RequestToPay(d)
 	switch {
-	case p != nil && v.explainNoAmount(own, p, b) != "":
-		if b.IsKeptForChoice { // the name's state would say that it may be too late
-			s.Urgent = v.text("payments.choose")
-		} else if s.Urgent == "" {
-			s.Warning = v.text("renew.not_ordered")
+	case p != nil && own.UnpaidOrderBeside(p, b) != nil:
+		s.Warning = v.text("renew.not_ordered")
+		s.Links = []link{{Text: v.text("renew.choose"), URL: pathTo("payments", p.Reference), IsMain: true}}
+	case p != nil && b.AwaitsChoice && p.EndsAt.IsZero():
+		s.Urgent = v.text("payments.choose") // the name's state might say that it is too late
+		if d.Phase != registry.PhaseNone {
+			s.Urgent = v.text("renew.deleted") + " " + s.Urgent
 		}
 		s.Links = []link{{Text: v.text("renew.choose"), URL: pathTo("payments", p.Reference), IsMain: true}}
 	case p != nil && b.Due.IsPositive():

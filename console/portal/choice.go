@@ -10,7 +10,6 @@ import (
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/registry/money"
-	"cadastre/store"
 )
 
 // tickPrefix and a domain name make the name of a checkbox.
@@ -23,11 +22,13 @@ func (v *visit) choiceSections(m mailbox.View, c *invoice.NameChoice) []section 
 		return nil
 	}
 	s := section{Title: v.text("renew.due"), Text: append(v.holderLine(v.labelOf(m, c.Contact)), v.text("renew.choose_about"))}
-	if c.Credit.IsPositive() {
-		s.Warning = v.text("renew.credit_waits", "amount", v.price(c.Credit, c.Currency))
-	}
 	if slices.ContainsFunc(c.Names, func(name invoice.DueName) bool { return name.Order != "" }) {
 		s.Text = append(s.Text, v.text("renew.replaces"))
+	} else if c.Credit.IsPositive() {
+		s.Warning = v.text("renew.credit_waits", "amount", v.price(c.Credit, c.Currency))
+	}
+	if !c.KeptUntil.IsZero() {
+		s.Text = append(s.Text, v.text("renew.kept_until", "date", v.date(c.KeptUntil)))
 	}
 	s.Form = &form{Action: "/payments", Button: v.text("renew.chosen"), Fields: []field{hidden("names", strings.Join(c.Offered(), " "))}}
 	ticked := c.Ticked()
@@ -44,7 +45,8 @@ func (v *visit) describeDueName(name invoice.DueName, currency string) string {
 	price := v.price(money.Of(name.GrossMinor), currency)
 	product := invoice.ProductText(v.locale(), &name.PaymentItem, v.date)
 	if name.IsCovered && name.Operation == registry.OperationRestore { // money that came in time spares the fee
-		price = v.text("renew.covered")
+		product = v.text("product.restore")
+		price = v.text("renew.covered", "price", price)
 	}
 	return v.locale().Isolate(idn.Display(string(name.Name))) + " · " + product + ": " + price
 }
@@ -58,8 +60,8 @@ func orderTickedNames(v *visit) error {
 		return v.invalid("names", "renew.none_ticked")
 	}
 	var order *fsmpb.BillingRequest
-	err := v.view(func(tx *store.ReadTx) error {
-		order = invoice.OrderOfChoice(tx, offered, ticked)
+	err := v.viewOwn(func(own invoice.SiteCustomer) error {
+		order = own.OrderOfChoice(offered, ticked)
 		return nil
 	})
 	if err != nil {

@@ -244,3 +244,12 @@ func (v *visit) viewMailbox(read func(mailbox.View) error) error {
 func (v *visit) viewOwn(read func(invoice.SiteCustomer) error) error {
 	return v.view(func(tx *store.ReadTx) error { return read(v.customerIn(tx)) })
 }
+
+// viewOwnContacts is like viewMailbox, and also passes the contacts that the site lists for the visitor.
+func (v *visit) viewOwnContacts(read func(mailbox.View, []*registry.Contact)) error {
+	return v.view(func(tx *store.ReadTx) error {
+		contacts, _, err := v.listedContacts(tx)
+		read(v.mailboxIn(tx), contacts)
+		return err
+	})
+}

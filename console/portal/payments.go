@@ -14,7 +14,6 @@ import (
 	"cadastre/query/mailbox"
 	"cadastre/registry"
 	"cadastre/registry/idn"
-	"cadastre/store"
 )
 
 // maxRequestsListed bounds the payment requests on the page: ten years of a customer with twenty names.
@@ -38,10 +37,8 @@ func (v *visit) reachesRequest(own invoice.SiteCustomer) (found bool) {
 func listPayments(v *visit) (*page, error) {
 	due, paid, void := section{Title: v.text("payments.open")}, section{Title: v.text("payments.done")}, section{Title: v.text("payments.old"), IsFolded: true}
 	var choices []section
-	err := v.view(func(tx *store.ReadTx) error {
-		m := v.mailboxIn(tx)
+	err := v.viewOwnContacts(func(m mailbox.View, contacts []*registry.Contact) {
 		own := m.Payments()
-		contacts, _, err := v.listedContacts(tx)
 		requests := own.RequestsOfApplications()
 		for _, c := range contacts {
 			requests = append(requests, own.Requests(c, maxRequestsListed+1)...)
@@ -66,7 +63,6 @@ func listPayments(v *visit) (*page, error) {
 		}
 		// A request that asks for no amount has no button, and goes last.
 		slices.SortStableFunc(due.Items, func(a, b item) int { return len(b.Links) - len(a.Links) })
-		return err
 	})
 	if due.Items == nil && paid.Items == nil && void.Items == nil {
 		due = section{Text: v.texts("payments.none")}
@@ -222,6 +218,9 @@ func showPayment(v *visit) (*page, error) {
 			s = section{Text: []string{why}}
 		} else if b.Due.IsPositive() {
 			s.Links = append(s.Links, link{Text: v.text("payments.download"), URL: file})
+		}
+		if choice != nil && len(s.Transfer) > 0 { // on a phone, the ticks are far below
+			s.Text = append(v.texts("renew.choose_below"), s.Text...)
 		}
 		s.Text = append(v.describePayer(m, v.payment), s.Text...)
 		if order := own.UnpaidOrderBeside(v.payment, b); order != nil {

@@ -180,7 +180,7 @@ func TestNoPageAsksTwiceForAName(t *testing.T) {
 
 	c.get(c.ticks(bothNames, "second.example").Header().Get("Location")).is(http.StatusOK, "To pay: 12.10 EUR")
 	c.get(first).is(http.StatusOK, "No longer valid")
-	c.ticks(bothNames, "").is(http.StatusBadRequest, "Tick at least one name")
+	c.ticks(bothNames, "").is(http.StatusUnprocessableEntity, "Tick at least one name")
 	w.requireConsistent()
 }
 

@@ -172,10 +172,12 @@ func markWanted(
 		if !found || !shareAccount(old, paid) {
 			continue
 		}
-		if !isOpenSum || isPastLapse(old, ctx.Now()) {
+		if later := findLaterOrder(ctx.Read(), old, amount); later != nil {
+			old = later
+		} else if !isOpenSum || isPastLapse(old, ctx.Now()) {
 			reopenOrder(ctx, old, payment)
 		}
-		eachPresentItem(ctx, cmp.Or(findLaterOrder(ctx.Read(), old, amount), old), bankDay, collect)
+		eachPresentItem(ctx, old, bankDay, collect)
 	}
 
 	var price, asked money.Amount
@@ -196,6 +198,7 @@ func markWanted(
 			notePaidOn(item.PaymentItem, bankDay, isInFull)
 		}
 		item.Refusal = 0
+		item.IsReleased = item.IsReleased && !ctx.Has(registry.LevelHolderChooses)
 		item.Want = max(item.Want, registry.WantQuoted)
 		if isInFull {
 			item.Want = registry.WantPaid
@@ -232,13 +235,20 @@ func unusedPayments(tx *store.ReadTx, p *registry.PaymentRequest) money.Amount {
 //
 // For example, a request has two names. The customer lets one go, and is then asked only for the other. No later
 // payment with this reference asks for the restore of the first name.
+//
+// While the request still has names for sale, it also leaves out those that were renewed since. So paying the rest of
+// a request is not taken for a part payment of their next year.
 func quotedItems(tx *store.ReadTx, old *registry.PaymentRequest, day time.Time) []registry.PaymentItem {
 	if tx.FeatureLevel() < registry.LevelLeftNameNotQuoted {
 		return old.Items
 	}
 	var remaining []registry.PaymentItem
 	hasName := false
+	skipsRenewed := tx.FeatureLevel() >= registry.LevelHolderChooses && HasItemForSale(tx, old)
 	for _, item := range old.Items {
+		if d, found := tx.Domain(item.Name); skipsRenewed && found && d.ExpiresAt.After(item.ExpiresAt) {
+			continue
+		}
 		present := old
 		if !isForSale(tx, old, &item) {
 			present = presentRequest(tx, old, item.Name)

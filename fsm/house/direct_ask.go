@@ -245,7 +245,9 @@ func updateRequests(ctx *core.Context, s *spending, requests []*registry.Payment
 		hasDebt := p.ShowsDebt || p.DebtMinor > 0
 		isStillOwed := hasDebt && !p.CheckAt.After(ctx.Now()) && ctx.Now().Before(DebtDueAt(ctx.Read(), p))
 		hasChanged := noteAsked(ctx, p, due)
-		if due.IsPositive() && (hasChanged || p.HasNewPayment || isStillOwed) {
+		lines := s.of[p.Reference]
+		isAllGivenUp := len(lines) > 0 && !slices.ContainsFunc(lines, func(l *line) bool { return !isGivenUp(ctx.Read(), l.PaymentItem) })
+		if due.IsPositive() && !isAllGivenUp && (hasChanged || p.HasNewPayment || isStillOwed) {
 			tellToPay(ctx, p, commandPlace(ctx))
 		}
 		p.HasNewPayment = false

@@ -80,6 +80,9 @@ func repriceTimely(tx *store.ReadTx, s *spending) (repriced []*line) {
 		if timely.Less(price) {
 			continue
 		}
+		if s.holderChooses && len(s.of[l.request.Reference]) > 1 {
+			free = money.Amount{} // the names of an order are bought together, or the registry would choose among them
+		}
 		l.spareFee(price, years, missedAt, free)
 		repriced = append(repriced, l)
 	}

@@ -168,17 +168,16 @@ func TestMoneyThatWasTakenBackCountsOnceAtLevel11(t *testing.T) {
 func TestTimelyMoneyCountsOnce(t *testing.T) {
 	s, request := deletedShop(t, "one", "two")
 	s.imports(arrived("2027-01-20", 1210, request), arrived("2027-02-10", 1210, request))
-	s.orders(`"names": ["one.example", "two.example"]`)
-	s.wantMoney(request, "12.10 0.00")
+	s.wantRequest(s.orders(`"names": ["one.example", "two.example"]`), "unpaid due 63.40 left 0.00") // one fee, and a year at 15.00
 }
 
 func TestFeeThatWasPaidLateLeavesAnotherNameItsTimelyMoney(t *testing.T) {
 	s, old := deletedShop(t, "one", "two", "three")
 	both := s.Do("operator", "billing_request", `"names": ["one.example", "two.example"]`).GetPaymentRequest()
 	s.paidOn("2027-01-20", 1210, both)
-	s.orders(`"names": ["one.example", "two.example"]`) // she wants both, whichever the 12.10 buy
-	s.wantName("one", "2028")
+	s.orders(`"names": ["one.example", "two.example"]`) // she wants both
 	s.paidOn("2027-02-20", 7550, both)
+	s.wantName("one", "2028")
 	s.wantName("two", "2028")
 	s.wantName("three", "deleted")
 	s.paidOn("2027-01-21", 1210, old)

@@ -148,15 +148,80 @@ func TestMoneyThatAwaitsAChoiceBuysNoOtherName(t *testing.T) {
 	s.wantAwaited("one 2027-07-29, two 2027-07-29")
 }
 
-func TestLateChoiceOfBothNamesLeavesAWeekToPay(t *testing.T) {
-	s, _ := halfPaidShop(t)
-	s.passTo("2027-11-01")
-	order := s.orders(`"names": ["one.example", "two.example"]`)
+func TestChoiceOfTwoDeletedNamesIsBoughtWhole(t *testing.T) {
+	for way, goesOn := range map[string]func(s shop, order string){
+		"she pays the rest": func(s shop, order string) { s.paidOn("2027-11-07", 7260, order) },
+		"she chooses again": func(s shop, _ string) { s.orders(`"names": ["two.example"], "left_out": ["one.example"]`) },
+	} {
+		t.Run(way, func(t *testing.T) {
+			s, request := halfPaidShop(t)
+			s.passTo("2027-11-01")
+			order := s.orders(`"names": ["one.example", "two.example"]`)
+			s.wantRequest(order, "unpaid due 72.60 left 0.00")
+			s.wantPayBy(order, "2027-11-08")
+			s.passTo("2027-11-07")
+			s.wantName("one", "deleted")
+			goesOn(s, order)
+			s.wantName("two", "2028")
+			s.wantMoney(request, "0.00 0.00")
+		})
+	}
+}
+
+func TestRestOfARequestDoesNotQuoteItsRenewedNames(t *testing.T) {
+	s, request := expiredShop(t, "one", "two", "three")
+	s.pays(2420, request)
+	s.passTo("2027-07-20")
+	s.asks("one") // it now expires within half a year
+	s.paidOn("2027-07-20", 1210, request)
 	s.wantName("one", "2028")
-	s.wantPayBy(order, "2027-11-08")
-	s.passTo("2027-11-07")
-	s.paidOn("2027-11-07", 7260, order)
 	s.wantName("two", "2028")
+	s.wantName("three", "2028")
+}
+
+func TestAnotherNameGetsHeldMoneyOnlyIfItIsChosenInstead(t *testing.T) {
+	s, _ := halfPaidShop(t)
+	s.registers("other", 1)
+	s.passTo("2028-01-05")
+	s.wantRequest(s.asks("other"), "unpaid due 12.10 left 0.00")
+	s.wantAwaited("one 2028-07-29, two 2028-07-29")
+	s.orders(`"names": ["other.example"], "left_out": ["one.example", "two.example"]`)
+	s.wantName("other", "2029")
+}
+
+func TestReleaseAsksForNothing(t *testing.T) {
+	s, request := halfPaidShop(t)
+	before := s.mailsAbout(registry.NoticePayment, request)
+	s.releases("one")
+	s.releases("two")
+	if mails := s.mailsAbout(registry.NoticePayment, request); mails != before {
+		t.Errorf("she has %d demands, want %d", mails, before)
+	}
+	s.passTo("2027-01-31")
+	s.wantName("one", "deleted")
+	s.wantName("two", "deleted")
+}
+
+func TestPaymentAfterAReleaseAwaitsAChoiceAgain(t *testing.T) {
+	s, request := expiredShop(t, "one", "two", "three")
+	s.pays(1210, request)
+	for _, name := range []string{"one", "two", "three"} {
+		s.releases(name) // long before the deadline
+	}
+	s.goTo("2027-01-20")
+	s.pays(1210, request)
+	s.passTo("2027-02-10")
+	s.wantAwaited("one 2027-07-29, three 2027-07-29, two 2027-07-29")
+}
+
+func TestReferenceOfAnEarlierChoicePaysTheLaterOne(t *testing.T) {
+	s, _ := expiredShop(t, "one", "two", "three")
+	first := s.orders(`"names": ["one.example"], "left_out": ["two.example", "three.example"]`)
+	s.orders(`"names": ["two.example", "three.example"], "left_out": ["one.example"]`)
+	s.pays(2420, first)
+	s.wantName("one", "2027")
+	s.wantName("two", "2028")
+	s.wantName("three", "2028")
 }
 
 func TestChoiceKeepsThePriceThatWasAsked(t *testing.T) {

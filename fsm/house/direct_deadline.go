@@ -92,7 +92,7 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 		if !isFinal(tx, d) {
 			return nil
 		}
-	case warnedUntil(p, item).After(ctx.Now()):
+	case warnedUntil(p, item).After(ctx.Now()) && !isGivenUp(tx, item):
 		return func() {
 			warning := delay{until: p.AskedAt.Add(warningTime)}
 			if s.waitOf(tx, p, d, lastDay).isForMoney() { // a new last day needs new statements, but the money is the same

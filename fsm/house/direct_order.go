@@ -35,24 +35,22 @@ func OrdersBeside(tx *store.ReadTx, p *registry.PaymentRequest, asked []registry
 	return orders
 }
 
-// findLaterOrder returns the open order that has replaced old and asks for exactly the amount, or nil.
+// findLaterOrder returns the one open order of the same contact that asks for exactly the amount, if old is a replaced order
+// for another amount. Otherwise it returns nil.
 //
 // For example, a customer orders three years for a name, and then two. A payment for two years buys them, also with
 // the first reference.
 func findLaterOrder(tx *store.ReadTx, old *registry.PaymentRequest, amount money.Amount) *registry.PaymentRequest {
-	if tx.FeatureLevel() < registry.LevelPaysLaterOrder || old.Has(registry.ItemOpen) {
+	isReplacedOrder := old.Customer != "" && !old.Has(registry.ItemOpen) && slices.ContainsFunc(old.Items, isReplaced)
+	if tx.FeatureLevel() < registry.LevelPaysLaterOrder || !isReplacedOrder || money.Of(old.SumMinor(registry.ItemVoid)) == amount {
 		return nil
 	}
 	isPaid := func(later *registry.PaymentRequest) bool {
-		return isOrder(later) && shareAccount(later, old) && money.Of(later.AskedMinor) == amount
+		isLater := isOrder(later) && later.Customer == old.Customer && !later.EndsAt.Before(old.EndsAt)
+		return isLater && shareAccount(later, old) && money.Of(later.AskedMinor) == amount
 	}
-	for _, item := range old.Items {
-		if !isReplaced(item) || item.ROID == "" {
-			continue
-		}
-		if later := tx.PaymentRequestsIf(store.RequestsFor(item.ROID), 1, isPaid); len(later) > 0 {
-			return later[0]
-		}
+	if later := tx.PaymentRequestsIf(store.OpenRequestsOfCustomer(old.CustomerNumber), 2, isPaid); len(later) == 1 {
+		return later[0]
 	}
 	return nil
 }

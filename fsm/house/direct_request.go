@@ -327,7 +327,7 @@ func requestRenewal(ctx *core.Context, c *fsmpb.BillingRequest, language string)
 		}
 		items = append(items, item)
 	}
-	giveTimeToPay(ctx, items)
+	isAnswer := answerChoice(ctx, c.GetNames(), c.GetLeftOut())
 	p, isNew := orderFor(ctx, first, items)
 	for _, item := range items {
 		hasLimit := isNew && !ctx.Has(registry.LevelOneOrder)
@@ -338,6 +338,9 @@ func requestRenewal(ctx *core.Context, c *fsmpb.BillingRequest, language string)
 	}
 	p.Language = cmp.Or(language, p.Language)
 	dropEarlierChoice(ctx, p, c.GetLeftOut())
+	if isAnswer {
+		payWithHeldMoney(ctx.Read(), p)
+	}
 	return order(ctx, p, isNew), nil
 }
 

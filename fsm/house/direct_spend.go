@@ -99,15 +99,14 @@ func spend(tx *store.ReadTx, requests []*registry.PaymentRequest) *spending {
 			}
 			l := &line{request: p, PaymentItem: item, givesUpMoney: !keepsMoney(tx, item)}
 			isUnaskedFee := item.FeeMinor > 0 && !l.isWanted(registry.WantOrdered)
-			isGivenUp := item.IsReleased && item.Want == registry.WantUnknown && s.holderChooses
-			l.takesNoCredit = isGivenUp || (isUnaskedFee && tx.FeatureLevel() >= registry.LevelFeeOnlyIfAsked)
+			l.takesNoCredit = isGivenUp(tx, item) || (isUnaskedFee && tx.FeatureLevel() >= registry.LevelFeeOnlyIfAsked)
 			s.lines = append(s.lines, l)
 			s.of[p.Reference] = append(s.of[p.Reference], l)
 		}
 	}
 
 	if s.holderChooses && s.left.IsPositive() {
-		s.isChoice = s.findChoices(requests)
+		s.isChoice = s.findChoices()
 		s.partPayments = s.findPartPayments(tx, requests)
 	}
 

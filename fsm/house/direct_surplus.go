@@ -1,6 +1,7 @@
 package house
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -194,6 +195,7 @@ func neededByQuoted(tx *store.ReadTx, paid *registry.PaymentRequest, p *store.Ba
 			continue
 		}
 		needed = needed.Plus(money.Of(old.DebtMinor))
+		old = cmp.Or(findLaterOrder(tx, old, p.Amount), old)
 		mayReopen := !isOpenSum || isPastLapse(old, tx.Now())
 		if items := reopenedItems(tx, old, p.Amount, p.Day, tx.Now()); mayReopen && slices.ContainsFunc(items, isReplaced) {
 			old.Items = items

@@ -260,6 +260,11 @@ func mayBePaid(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.Paym
 	return fits || len(billing.WaitingFor(tx, p.CustomerNumber, item.Name)) > 0
 }
 
+// isGivenUp reports whether staff have released an item, and nobody has asked for it since.
+func isGivenUp(tx *store.ReadTx, item *registry.PaymentItem) bool {
+	return item.IsReleased && item.Want == registry.WantUnknown && tx.FeatureLevel() >= registry.LevelHolderChooses
+}
+
 // billingRelease ends the wait of names. They are deleted, or leave redemption, when they are next looked at.
 func billingRelease(ctx *core.Context, c *fsmpb.BillingRelease) (*fsmpb.Result, error) {
 	for _, name := range c.GetNames() {
@@ -268,7 +273,7 @@ func billingRelease(ctx *core.Context, c *fsmpb.BillingRelease) (*fsmpb.Result, 
 		if found && (isFinal(ctx.Read(), d) || ctx.Has(registry.LevelHolderChooses)) {
 			p = OpenRequestOf(ctx.Read(), d)
 		}
-		if p == nil || !isHeld(*itemFor(p, d.Name)) {
+		if p == nil || (!isHeld(*itemFor(p, d.Name)) && !awaitsChoice(itemFor(p, d.Name))) {
 			return nil, core.Refuse(registry.CodeStatusProhibits, "name", name,
 				"it does not wait for the books or for its holder's choice; no name was released; "+
 					"see: cadastre billing requests --show held")

@@ -1,7 +1,6 @@
 package mail
 
 import (
-	"slices"
 	"time"
 
 	"cadastre/fsm/billing"
@@ -18,12 +17,13 @@ type Payment struct {
 	Payee, IBAN, BIC, Link string
 	// Covered is the part of the price that earlier payments and credit cover, "" if there is none.
 	Covered string
-	// Owed is what is asked beyond the price, because the bank took back an earlier payment.
+	// Owed is what is asked beyond the price, because the bank took back an earlier payment. In the mail
+	// about a choice, it is what the customer's order still lacks.
 	Owed string
 	// IsMistake is set while the request has a debt because staff had assigned a wrong payment to it.
 	IsMistake bool
 	Names     []BilledName
-	// Unordered are the names that are due too, but that the customer's order lacks.
+	// Unordered are the names that are due too, but that the order which is asked for lacks.
 	Unordered []BilledName
 	// AwaitsChoice is set if the customer's credit would pay for a name, and waits for their choice.
 	AwaitsChoice bool
@@ -38,6 +38,8 @@ type BilledName struct {
 	Until time.Time
 	// IsBarred is set while a status forbids what is asked for.
 	IsBarred bool
+	// Order is the reference of another order for one of Payment.Unordered, or "".
+	Order string
 }
 
 // directKinds returns the kinds of notice for direct customers, who buy from the house registrar,
@@ -94,13 +96,20 @@ func describePayment(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 		return item, isDue
 	}
 
-	// A reminder asks for the customer's order, and only mentions the names that have none.
+	// A reminder asks for the customer's order, and only mentions the other names.
 	due := item.Payment.Names
 	item, isDue = s.withBill(tx, order, s.aboutRequest(tx, n, p))
-	item.Payment.Unordered = slices.DeleteFunc(due, func(name BilledName) bool {
+	for _, name := range due {
 		d, _ := tx.Domain(registry.DomainName(name.Name)) // it is on the bill
-		return len(house.RequestsOfName(tx, d)) > 1
-	})
+		for _, other := range house.RequestsOfName(tx, d) {
+			if other.Reference != p.Reference {
+				name.Order = other.Reference
+			}
+		}
+		if name.Order != order.Reference {
+			item.Payment.Unordered = append(item.Payment.Unordered, name)
+		}
+	}
 	return item, isDue
 }
 
@@ -118,6 +127,10 @@ func describeChoice(s *Sender, tx *store.ReadTx, n *registry.Notice) (item Item,
 			item = s.aboutRequest(tx, n, p)
 			item.Amount = house.CreditForChoice(tx, p).FormatWithCurrency(p.Currency)
 			isDue = true
+		}
+		if order := invoice.UnpaidOrderBeside(tx, p, invoice.BillOf(tx, p)); order != nil {
+			item.Reference = order.Reference
+			item.Payment.Owed = invoice.BillOf(tx, order).Due.FormatWithCurrency(p.Currency)
 		}
 		for _, w := range house.ChoiceWaitsOf(tx, p) {
 			name := BilledName{Name: string(w.Name), State: "expired", Until: w.Until}
@@ -140,7 +153,7 @@ func (s *Sender) withBill(tx *store.ReadTx, p *registry.PaymentRequest, item Ite
 	b := invoice.BillOf(tx, p)
 	item.Reference, item.Amount, item.Until, item.Text = p.Reference, b.Due.FormatWithCurrency(p.Currency), b.PayBy, b.Note
 	item.Payment = (Payment{Payee: b.Payee, IBAN: b.IBAN, BIC: b.BIC, Link: b.Link, IsMistake: b.IsMistake})
-	item.Payment.AwaitsChoice = house.AwaitsChoice(p)
+	item.Payment.AwaitsChoice = b.AwaitsChoice
 	if b.Due.Less(b.Price) {
 		item.Payment.Covered = b.Price.Minus(b.Due).FormatWithCurrency(p.Currency)
 	} else if b.Due.Greater(b.Price) {

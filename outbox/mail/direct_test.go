@@ -133,7 +133,7 @@ func TestDirectCustomerIsToldOfAClerksMistake(t *testing.T) {
 	w.mails(0, 1)
 	w.must(decision, `"take_back": true`)
 	sent := w.mails(0, 1)[0]
-	has(t, sent, "Payment for one.example", "our mistake", "we cancel its invoice", "please pay 12.10 EUR")
+	has(t, sent, "Payment for one.example", "by mistake", "we cancel its invoice", "please pay 12.10 EUR")
 	if strings.Contains(sent.Body, "bank has") {
 		t.Errorf("the bank is blamed:\n%s", sent.Body)
 	}
@@ -214,7 +214,7 @@ func TestReminderAsksOnlyForTheOrder(t *testing.T) {
 	w.must(`operator "billing_request": {"names": ["two.example"], "left_out": ["one.example"]}`)
 	order := regexp.MustCompile(`RF\d+`).FindString(w.mails(0, 1)[0].Body)
 	reminder := w.mails(27*day, 1)[0]
-	has(t, reminder, "Please pay 12.10 EUR", "Reference: "+order, "not in your order", "one.example")
+	has(t, reminder, "Please pay 12.10 EUR", "Reference: "+order, "not in this order", "one.example")
 	if strings.Contains(reminder.Body, "24.20") {
 		t.Errorf("the reminder asks for both names:\n%s", reminder.Body)
 	}
@@ -231,4 +231,30 @@ func TestHolderIsAskedToChoose(t *testing.T) {
 	question := w.mails(10*day, 1)[0]
 	has(t, question, "Please tell us which domain names to keep", "a credit of 12.10 EUR", "one.example", "two.example",
 		"We keep it for you until 2028-09-", "https://my.nic.example/payments/"+reference)
+}
+
+func TestReminderNamesEachOrder(t *testing.T) {
+	w := newWorld(t, billedDirectly)
+	w.billCustomers()
+	w.holder("jane", "Jane", "jane@mail.test", "one.example", "two.example")
+	w.mails(340*day, 1)
+	var orders []string
+	for _, name := range []string{"one.example", "two.example"} {
+		w.must(`operator "billing_request": {"names": [%q]}`, name)
+		orders = append(orders, regexp.MustCompile(`RF\d+`).FindString(w.mails(0, 1)[0].Body))
+	}
+	has(t, w.mails(27*day, 1)[0], "Reference: "+orders[0], "also pay your order "+orders[1])
+}
+
+func TestHolderWhoHasChosenIsAskedForTheRest(t *testing.T) {
+	w := newWorld(t, billedDirectly)
+	w.billCustomers()
+	w.holder("jane", "Jane", "jane@mail.test", "one.example", "two.example", "three.example")
+	reference := regexp.MustCompile(`RF\d+`).FindString(w.mails(340*day, 1)[0].Body)
+	w.must(`operator "billing_book": {"registrar": %q, "kind": "payment", "amount_minor": 1210}`, reference)
+	w.mails(0, 1)
+	w.must(`operator "billing_request": {"names": ["one.example", "two.example"]}`)
+	order := regexp.MustCompile(`RF\d+`).FindString(w.mails(0, 1)[0].Body)
+	w.mails(27*day, 1)
+	has(t, w.mails(10*day, 1)[0], "Your order still lacks 12.10 EUR", order)
 }

@@ -3,7 +3,9 @@ package invoice
 import (
 	"cmp"
 	"slices"
+	"time"
 
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
 	"cadastre/registry"
@@ -21,6 +23,8 @@ type NameChoice struct {
 	Names    []DueName
 	// Credit is the customer's money that waits for this choice. It is zero if none waits.
 	Credit money.Amount
+	// KeptUntil is until when the Credit keeps all the names that it covers.
+	KeptUntil time.Time
 }
 
 // DueName is a name of a NameChoice, with what it costs to keep it for the shortest period.
@@ -54,7 +58,11 @@ func ChoicesOf(tx *store.ReadTx, c *registry.Contact) (choices []*NameChoice) {
 		choice := last[currency]
 		choice.Names = append(choice.Names, name)
 		if name.IsCovered && choice.Credit.IsZero() {
-			choice.Credit = house.CreditForChoice(tx, house.OpenRequestOf(tx, d))
+			p := house.OpenRequestOf(tx, d) // that of the name that expires first
+			choice.Credit = house.CreditForChoice(tx, p)
+			for _, w := range house.ChoiceWaitsOf(tx, p) {
+				choice.KeptUntil = core.Earlier(cmp.Or(choice.KeptUntil, w.Until), w.Until)
+			}
 		}
 	}
 	return choices

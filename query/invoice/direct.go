@@ -32,8 +32,9 @@ type Bill struct {
 	IsDebt bool
 	// IsMistake is set while the request has a debt because staff had assigned a wrong payment to it.
 	IsMistake bool
-	// IsKeptForChoice is set if the customer is asked which names their credit is for, and not for money.
-	IsKeptForChoice bool
+	// AwaitsChoice is set if the customer's credit would pay for a name, once they choose it. IsKeptForChoice is
+	// set if that name is past its deadline too. The customer is then asked only to choose, and not for money.
+	AwaitsChoice, IsKeptForChoice bool
 	// Calendar is the calendar of the books, which determines the days in the bill's PDF.
 	Calendar registry.Calendar
 }
@@ -56,6 +57,7 @@ func BillOf(tx *store.ReadTx, p *registry.PaymentRequest) *Bill {
 		b.PayBy = cmp.Or(p.Items[0].LastDay, application.EndsAt)
 	}
 	b.IsMistake = p.DebtMinor > 0
+	b.AwaitsChoice = house.AwaitsChoice(p) && len(b.Items) > 0
 	b.IsKeptForChoice = house.IsKeptForChoice(p) && len(b.Items) > 0
 	if b.IsDebt = len(b.Items) == 0 && b.Due.IsPositive(); b.IsDebt {
 		b.PayBy, b.Price = house.DebtDueAt(tx, p), money.Max(b.Due, money.Of(p.SumMinor(registry.ItemDone)))

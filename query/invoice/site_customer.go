@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/store"
@@ -162,4 +163,9 @@ func (v SiteCustomer) limitToSite(choice *NameChoice) *NameChoice {
 		return nil
 	}
 	return choice
+}
+
+// OrderOfChoice returns the order for the ticked ones among the names that the customer was offered.
+func (v SiteCustomer) OrderOfChoice(offered, ticked []string) *fsmpb.BillingRequest {
+	return OrderOfChoice(v.tx, offered, ticked)
 }
