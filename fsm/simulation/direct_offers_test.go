@@ -104,8 +104,11 @@ func (b *books) newOffer(e *event, d *registry.Domain, o retailOffer) {
 			old.ExpiresAt.Equal(o.ExpiresAt) && old.Years == o.Years && old.GrossMinor == o.GrossMinor
 	})
 	isRight = isRight || (isKept && e.tx.FeatureLevel() >= registry.LevelRequestOfRegistrant)
+	// An order keeps the price of the standing request. Timely money gives a restore the price and the year of its missed renewal.
+	isSpared := e.letsHolderChoose() && !o.MissedAt.IsZero() && o.FeeMinor == 0
+	isRight = isRight || (e.letsHolderChoose() && e.verb != "tick" && isRepeated) || (isSpared && o.GrossMinor == renewal)
 	b.require(e, isRight, prices, "a customer is asked %d to %s %s, which costs %d", o.GrossMinor, o.Operation, d.Name, registry.Sum(fee, renewal))
-	b.require(e, !e.keepsNames() || d.ExpiresAt.AddDate(int(o.Years), 0, 1).After(o.at), paidNames,
+	b.require(e, !e.keepsNames() || isSpared || d.ExpiresAt.AddDate(int(o.Years), 0, 1).After(o.at), paidNames,
 		"a customer is asked to pay for years of %s that are all over", d.Name)
 	r.offers = append(r.offers, o)
 }

@@ -330,7 +330,8 @@ func TestDirectCustomers(t *testing.T) {
 	for number := flagOf[uint64]("world"); !isEnough(); number++ {
 		played, breaches := r.world(number, sized(stepsOfWorld, 2*checkEvery), nil)
 		for _, b := range breaches {
-			t.Errorf("world %d: %v\n%s", number, b, played.shrink(b).tell(b))
+			t.Errorf("world %d: %v", number, b) // first, since shrinking can take longer than the test may
+			t.Log(played.shrink(b).tell(b))
 		}
 	}
 	lacksLaterSale := r.sales[store.LedgerRenew] == 0 || r.sales[store.LedgerRestore] == 0
