@@ -80,22 +80,21 @@ func repriceTimely(tx *store.ReadTx, s *spending) (repriced []*line) {
 		if timely.Less(price) {
 			continue
 		}
-		if s.holderChooses && len(s.of[l.request.Reference]) > 1 {
-			free = money.Amount{} // the names of an order are bought together, or the registry would choose among them
-		}
-		l.spareFee(price, years, missedAt, free)
+		s.spareFee(l, price, years, missedAt, free)
 		repriced = append(repriced, l)
 	}
 	return repriced
 }
 
 // spareFee gives a restore the price and the years of its missed renewal. It is paid if the free credit covers that.
-func (l *line) spareFee(price money.Amount, years uint32, missedAt time.Time, free money.Amount) {
+// But the names of one order are only bought together, since the registry would otherwise choose among them.
+func (s *spending) spareFee(l *line, price money.Amount, years uint32, missedAt time.Time, free money.Amount) {
 	l.Years = years
 	l.GrossMinor = price.Minor()
 	l.FeeMinor = 0
 	l.MissedAt = missedAt
-	if !free.Less(price) {
+	isOneOfSeveral := s.holderChooses && len(s.of[l.request.Reference]) > 1
+	if !free.Less(price) && !isOneOfSeveral {
 		l.Want = registry.WantPaid
 	}
 }

@@ -248,6 +248,21 @@ func TestTimelyPartPaymentThatIsBookedLateAwaitsAChoice(t *testing.T) {
 	s.wantMoney(request, "0.00 0.00")
 }
 
+// After the first deletion the request asked for 12.10, but the payment is older than that amount.
+func TestTimelyPartPaymentBuysNoNameThatWasDeletedLater(t *testing.T) {
+	s := newShop(t, "one")
+	s.goTo("2026-01-25")
+	s.registers("two", 1)
+	s.goTo("2026-12-11", "2027-01-10")
+	request := s.requestFor("two")
+	s.passTo("2027-02-20")
+	s.paidOn("2027-01-20", 1210, request)
+	s.wantName("two", "deleted")
+	s.asks("one")
+	s.wantName("one", "2028")
+	s.wantMoney(request, "0.00 0.00")
+}
+
 func TestOnePaymentForTwoRequestsAwaitsAChoice(t *testing.T) {
 	s := choiceShop(t)
 	b := s.requestFor("b")

@@ -125,14 +125,14 @@ func wasPaidAsAsked(tx *store.ReadTx, l *line) bool {
 // the changed lines, but writes nothing.
 func repricePaidAsAsked(tx *store.ReadTx, s *spending) (repriced []*line) {
 	for _, l := range s.lines {
-		if l.FeeMinor == 0 || !wasPaidAsAsked(tx, l) {
+		if l.FeeMinor == 0 || awaitsChoice(l.PaymentItem) || !wasPaidAsAsked(tx, l) {
 			continue
 		}
 		d, _ := tx.Domain(l.Name) // a line's name exists, since the line is for sale
 		price, years := askedForRenewal(tx, l)
 		free := tx.MoneyOf(l.request).Credit.Minus(s.keptForOthers(l)) // a name that the payment was assigned to comes first
 		l.Want = max(l.Want, registry.WantQuoted)
-		l.spareFee(money.Min(price, l.price()), years, core.MissedDeadline(tx, d), free)
+		s.spareFee(l, money.Min(price, l.price()), years, core.MissedDeadline(tx, d), free)
 		repriced = append(repriced, l)
 	}
 	return repriced

@@ -129,10 +129,12 @@ func (s *choosing) play() {
 		s.advance(s.days(6, 12))
 		s.auditChoices()
 		s.runErrands()
-		s.importStatement(&s.bank.main)
-		s.advance(time.Second)
-		s.readPayments()
-		s.auditChoices()
+		hasNewPayments := slices.ContainsFunc(s.bank.entries, func(e *entry) bool { return e.state == "bank" })
+		s.upload(s.download(&s.bank.main, s.today().Add(-day)))
+		if hasNewPayments {
+			s.readPayments()
+			s.auditAfterATick()
+		}
 		s.readRequests()
 		s.answerQuestions()
 	}
@@ -239,10 +241,9 @@ func (s *choosing) answerQuestions() {
 		s.waits[e] = "payments that waited"
 		if isStaffThere {
 			s.decideOnPayment(e, "assign", object{"registrar": e.request})
+			s.auditAfterATick()
 		}
 	}
-	s.advance(time.Second)
-	s.auditChoices()
 	waiting := map[*person][]item{}
 	for _, h := range s.heldNames() {
 		if p := s.names[h.Name].holder; h.AwaitsChoice && !slices.Contains(waiting[p], item{Name: h.Name}) {
@@ -261,8 +262,14 @@ func (s *choosing) answerQuestions() {
 			s.payRest(p, s.orderAsStaff(p, wanted))
 		case len(waiting[p]) > 0 && isStaffThere:
 			s.release(p, waiting[p])
+		default:
+			continue
 		}
+		s.auditAfterATick()
 	}
+}
+
+func (s *choosing) auditAfterATick() {
 	s.advance(time.Second)
 	s.auditChoices()
 }
@@ -345,6 +352,9 @@ func (s *choosing) auditChoices() {
 
 // noteContests notes the names of the requests of which the holder's money covers some names, but not all.
 func (s *choosing) noteContests() {
+	if !slices.ContainsFunc(s.people, func(p *person) bool { return s.credit[p] >= s.prices["renew"] }) {
+		return
+	}
 	for _, r := range list[*request](s.node, "/payment-requests", "") {
 		items := r.itemsThatAre("open")
 		has := s.credit[s.ownerOf(r.Reference)]
