@@ -182,9 +182,9 @@ generate-check: generators ## Check that the protobuf code is what `make generat
 
 # Its parts, in the lanes that .ci/check-all describes. Each is also a target. In the queue the longest come first.
 WAITING_PARTS := observers test-today test-escrow zonemaster test-recovery
-QUEUED_PARTS := later race promises unattended package-test test-systemd test-container fuzz-short test-migration customers people zones undo imports \
+QUEUED_PARTS := later promises unattended package-test test-systemd test-container fuzz-short test-migration customers people zones undo imports \
   simulation model zone-years test-rdap test-accessibility test-api work sweep dns-diff fuzz-responder
-ALONE_PARTS := cuts test-night soak-kill soak-faults soak-slow soak-planet
+ALONE_PARTS := race cuts test-night soak-kill soak-faults soak-slow soak-planet
 PARTS := $(WAITING_PARTS) $(QUEUED_PARTS) $(ALONE_PARTS)
 # The sizes with which it runs the parts. Nothing overrides them, since the results are kept. For other sizes, run a part as a target.
 RELEASE_SIZES := SIMULATION_COMMANDS=50000 MODEL_COMMANDS=2000 FUZZ_TIME=3s MUTATIONS=5000000 WORK_OBJECTS=20000 API_EXAMPLES=10 \
@@ -239,7 +239,7 @@ race: TEST_TIMEOUT := 180m
 race: ## Run the tests of `make test`, some stories and their nodes under the race detector. RACE_STORY=Backup chooses other stories.
 	@$(COMPILE) build -race -buildvcs=false -o $(TEST_PROGRAM) ./cmd/cadastre
 	@rm -rf bin/races && mkdir bin/races
-	@$(call go-test,-race -short -parallel 4 -run '.' -skip '$(call leaving-stories,$(RACE_STORIES))' $(RACE_PACKAGES),\
+	@$(call go-test,-race -short -parallel 2 -run '.' -skip '$(call leaving-stories,$(RACE_STORIES))' $(RACE_PACKAGES),\
 	  GORACE="log_path='$(CURDIR)/bin/races/report' atexit_sleep_ms=0"); status=$$?; ! grep -rh '' bin/races && exit $$status
 
 .PHONY: test-escrow
