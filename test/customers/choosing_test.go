@@ -52,6 +52,8 @@ type fate struct {
 	isDecided, isGivenUp, isChosen, isReleased bool
 	// payment is the last one that the holder meant for the name.
 	payment *entry
+	// isPaidShort is set if that payment lacked a part of the price of the wanted names.
+	isPaidShort bool
 	// contestedOn is since when the holder's money covers the name, but not its whole request.
 	contestedOn time.Time
 	// leastCredit is the least that the holder has had since the last audit before the deletion.
@@ -207,6 +209,7 @@ func (s *choosing) payForWanted(p *person, reference string) {
 	s.addEntry(e)
 	for _, i := range wanted {
 		s.fates[i.Name].payment = e
+		s.fates[i.Name].isPaidShort = e.amount < due
 	}
 }
 
@@ -285,6 +288,7 @@ func (s *choosing) payRest(p *person, r *request) {
 	e := s.addEntry(&entry{kind: "payment", person: p, amount: r.Due, text: r.Reference, request: r.Reference})
 	for _, i := range chosen {
 		s.fates[i.Name].payment = e
+		s.fates[i.Name].isPaidShort = false
 	}
 }
 
@@ -411,7 +415,9 @@ func (s *choosing) auditPurge(text string, n *name) {
 	switch {
 	case isCovered && !f.isReleased:
 		s.note("names purged after their year", text, p)
-	case f.payment != nil && f.payment.amount >= s.prices["renew"]:
+	case f.isPaidShort:
+		s.note("names purged whose rest was never paid", text, p)
+	case f.payment != nil:
 		// A reused reference asks for other names, and the registry cannot know that the payer did not mean those.
 		s.hold(s.requests[f.payment.text] != nil && f.payment.text != f.payment.request, "%v has paid for %s, and lost it", p, text)
 		s.note("paid names lost", text, p)
