@@ -31,7 +31,7 @@ var (
 	eventsOfDefaultRun = []string{
 		"returns after " + registryLock, "returns after " + updateStatus, "timely payments booked under a lock", "locked names kept past their purge",
 		"CSV files of the main account", "empty CSV files of the old account", "files that found their account", "files refused without their account",
-		"wrong assignments", "debts left", "debts cancelled", "sums with one reference", "choices made with staff",
+		"wrong assignments", "debts left", "debts cancelled", "sums with one reference", "restores paid without their reference",
 		"lost sales repeated", "names given up", "waits: " + surplusDoubt, "surpluses that paid the other requests", "fees that were asked for",
 		"payments left for months", "names kept while their money waits",
 	}
