@@ -110,9 +110,13 @@ func (w *trial) replace(t *testing.T, role registry.KeyRole, algorithm uint8, em
 	}
 	for _, next := range successions {
 		k := next.Takes
-		if k == nil {
+		for k == nil {
 			if k, err = w.store.Generate("example", next.Old.Role, next.Algorithm); err != nil {
 				t.Fatal(err)
+			}
+			// Apply refuses a key with the tag of another, and the program then makes a further one.
+			if w.key(t, func(other registry.ZoneKey) bool { return other.Tag == k.Tag }) != nil {
+				k = nil
 			}
 		}
 		w.operate(t, &fsmpb.Command{Body: &fsmpb.Command_ZoneKeyAdd{ZoneKeyAdd: &fsmpb.ZoneKeyAdd{
