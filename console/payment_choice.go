@@ -19,6 +19,12 @@ func chooseNames(req *request) (*change, error) {
 		Back:   paymentRequestsPath,
 		Fields: []field{{Name: "request", Kind: fieldHidden}},
 	}
+	if req.value("request") == "" {
+		c.Plan = func() (*plan, error) {
+			return &plan{Notes: []string{"Choose the names beside the customer's payment request."}}, nil
+		}
+		return c, nil
+	}
 	var choice *invoice.NameChoice
 	err := req.readVisible(func(v *visible.View) (err error) {
 		choice, err = v.ChoiceOf(req.value("request"))
