@@ -55,6 +55,8 @@ func TestOnePaymentSparesOneRequest(t *testing.T) {
 	b := s.requestFor("b")
 	s.goTo("2027-03-01", "2027-03-21", "2027-03-25")
 	s.imports(arrived(surplusDay, 1210, a, b))
+	s.wantNames("free", "deleted", "deleted", "deleted")
+	s.asks("a")
 	s.wantNames("free", "2028", "deleted", "deleted")
 	s.wantRequest(s.requestFor("b"), "unpaid due 72.60 left 0.00")
 }
