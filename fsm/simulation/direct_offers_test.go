@@ -173,6 +173,7 @@ func (b *books) lapsedAfterWaiting(e *event, d *registry.Domain) {
 				price, wasTried = i.GrossMinor, i.DaysWaited >= 14 && i.Want != registry.WantUnknown
 				hasAwaitedChoice = e.letsHolderChoose() && (i.DaysWaited >= 180 || i.IsReleased)
 				isWarned = !p.AskedAt.AddDate(0, 0, 7).After(e.is.now) || allowed("fifth new amount", i.Warnings == 4)
+				isWarned = isWarned || (e.letsHolderChoose() && i.IsReleased) // the holder of a released name is not asked again
 			}
 		}
 	}
