@@ -91,9 +91,9 @@ func ChoiceOf(tx *store.ReadTx, p *registry.PaymentRequest) *NameChoice {
 func findDueNames(tx *store.ReadTx, c *registry.Contact) (due []*registry.Domain) {
 	isAsked := map[registry.DomainName]bool{}
 	names := tx.ContactUsers(c.ID, maxNamesSearched)
-	for _, p := range tx.PaymentRequests(store.OpenRequestsOfCustomer(tx.CustomerOf(c.ID)), maxNamesSearched) {
+	for _, p := range tx.PaymentRequests(store.RequestsOf(c.ROID), maxNamesSearched) {
 		for _, item := range p.Items {
-			if p.Customer == c.ROID && p.EndsAt.IsZero() && item.State == registry.ItemOpen {
+			if p.EndsAt.IsZero() && item.State == registry.ItemOpen {
 				isAsked[item.Name] = true
 				names = append(names, item.Name)
 			}
