@@ -125,9 +125,12 @@ func awaitChoiceAtDeadline(ctx *core.Context, open []*registry.PaymentRequest, p
 		}
 		tellToChoose(ctx, p, today(ctx, "choice"))
 	}
+	if !isFinal(ctx.Read(), d) || !item.LastCallAt.IsZero() {
+		return
+	}
 	// The name is looked at only every rareLookDays, so the mail may go out that much earlier.
 	lastCallFrom := endOfCreditYear(ctx.Read(), p, d).AddDate(0, 0, -lastCallDays-rareLookDays)
-	if isFinal(ctx.Read(), d) && item.LastCallAt.IsZero() && !ctx.Now().Before(lastCallFrom) {
+	if !ctx.Now().Before(lastCallFrom) {
 		item.LastCallAt = ctx.Now()
 		tellToChoose(ctx, p, today(ctx, "last"))
 	}

@@ -33,13 +33,12 @@ func noteChosen(item *registry.PaymentItem) {
 	}
 }
 
-// answerChoice is called before the names are ordered, and reports whether any of the offered names awaits a choice.
+// answerChoice is called before names of a registrant are ordered, and reports whether any of the offered names awaits a choice.
 // The customer gets warningTime to pay the order, since the last day for its names may be long past.
-func answerChoice(ctx *core.Context, ordered, leftOut []string) (isAnswer bool) {
+func answerChoice(ctx *core.Context, registrant registry.ContactID, ordered, leftOut []string) (isAnswer bool) {
 	for n, name := range slices.Concat(ordered, leftOut) {
 		d, found := ctx.Tx().Domain(registry.DomainName(name))
-		first, _ := ctx.Tx().Domain(registry.DomainName(ordered[0])) // it has just been priced
-		if !found || d.Registrant.Key() != first.Registrant.Key() {
+		if !found || d.Registrant.Key() != registrant.Key() {
 			continue
 		}
 		standing := standingRequest(ctx, d)

@@ -327,7 +327,7 @@ func requestRenewal(ctx *core.Context, c *fsmpb.BillingRequest, language string)
 		}
 		items = append(items, item)
 	}
-	isAnswer := answerChoice(ctx, c.GetNames(), c.GetLeftOut())
+	isAnswer := answerChoice(ctx, first.Registrant, c.GetNames(), c.GetLeftOut())
 	p, isNew := orderFor(ctx, first, items)
 	for _, item := range items {
 		hasLimit := isNew && !ctx.Has(registry.LevelOneOrder)
