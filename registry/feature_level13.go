@@ -19,3 +19,27 @@ const (
 
 // LevelNoGuessedParts no longer takes later bookings by hand for the parts of a dismissed payment.
 const LevelNoGuessedParts uint32 = 13
+
+// LevelReachesSecondLevels lets a freeze, and labels that are new on a reserved list, reach the second levels of a TLD.
+const LevelReachesSecondLevels uint32 = 13
+
+// Names whose registrar cannot act.
+const (
+	// LevelWaitsUnchanged lets a name wait for its registrar without a new version each day. The time for a
+	// restore report waits too, and a name that staff have deleted does not wait.
+	LevelWaitsUnchanged uint32 = 13
+	// LevelStillExpiredIsTold gives a week and a message after a renewal that leaves a name expired.
+	LevelStillExpiredIsTold uint32 = 13
+)
+
+// What an erasure finds.
+const (
+	// LevelSpacedNumbers finds a value with digits also where it is written with other spaces or hyphens.
+	LevelSpacedNumbers uint32 = 13
+	// LevelReasonsOfPlans erases the reason of a plan together with its copies in the versions that the plan has made.
+	LevelReasonsOfPlans uint32 = 13
+)
+
+// LevelLostTime lets a restore that goes back hold the registrars whose access has changed in the lost time,
+// and keep the names that were sold in it.
+const LevelLostTime uint32 = 13

@@ -1430,6 +1430,7 @@ const (
 	Admin_SetWebhook_FullMethodName          = "/cadastre.cluster.v1.Admin/SetWebhook"
 	Admin_OutboxStatus_FullMethodName        = "/cadastre.cluster.v1.Admin/OutboxStatus"
 	Admin_HeldPeriods_FullMethodName         = "/cadastre.cluster.v1.Admin/HeldPeriods"
+	Admin_LostTime_FullMethodName            = "/cadastre.cluster.v1.Admin/LostTime"
 	Admin_DataRequests_FullMethodName        = "/cadastre.cluster.v1.Admin/DataRequests"
 	Admin_PortalRequests_FullMethodName      = "/cadastre.cluster.v1.Admin/PortalRequests"
 	Admin_PortalRequestShow_FullMethodName   = "/cadastre.cluster.v1.Admin/PortalRequestShow"
@@ -1583,6 +1584,8 @@ type AdminClient interface {
 	OutboxStatus(ctx context.Context, in *OutboxStatusRequest, opts ...grpc.CallOption) (*OutboxStatusResponse, error)
 	// HeldPeriods reports whether a restore holds the periods, and lists the names that this protects.
 	HeldPeriods(ctx context.Context, in *HeldPeriodsRequest, opts ...grpc.CallOption) (*HeldPeriodsResponse, error)
+	// LostTime lists the registrars and the names that a restore holds because of the time that it has dropped.
+	LostTime(ctx context.Context, in *LostTimeRequest, opts ...grpc.CallOption) (*LostTimeResponse, error)
 	// DataRequests lists requests for withheld data.
 	DataRequests(ctx context.Context, in *DataRequestsRequest, opts ...grpc.CallOption) (*DataRequestsResponse, error)
 	// PortalRequests lists what was asked for on the site for registrants, without personal data.
@@ -2204,6 +2207,16 @@ func (c *adminClient) HeldPeriods(ctx context.Context, in *HeldPeriodsRequest, o
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(HeldPeriodsResponse)
 	err := c.cc.Invoke(ctx, Admin_HeldPeriods_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) LostTime(ctx context.Context, in *LostTimeRequest, opts ...grpc.CallOption) (*LostTimeResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(LostTimeResponse)
+	err := c.cc.Invoke(ctx, Admin_LostTime_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -2928,6 +2941,8 @@ type AdminServer interface {
 	OutboxStatus(context.Context, *OutboxStatusRequest) (*OutboxStatusResponse, error)
 	// HeldPeriods reports whether a restore holds the periods, and lists the names that this protects.
 	HeldPeriods(context.Context, *HeldPeriodsRequest) (*HeldPeriodsResponse, error)
+	// LostTime lists the registrars and the names that a restore holds because of the time that it has dropped.
+	LostTime(context.Context, *LostTimeRequest) (*LostTimeResponse, error)
 	// DataRequests lists requests for withheld data.
 	DataRequests(context.Context, *DataRequestsRequest) (*DataRequestsResponse, error)
 	// PortalRequests lists what was asked for on the site for registrants, without personal data.
@@ -3183,6 +3198,9 @@ func (UnimplementedAdminServer) OutboxStatus(context.Context, *OutboxStatusReque
 }
 func (UnimplementedAdminServer) HeldPeriods(context.Context, *HeldPeriodsRequest) (*HeldPeriodsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method HeldPeriods not implemented")
+}
+func (UnimplementedAdminServer) LostTime(context.Context, *LostTimeRequest) (*LostTimeResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method LostTime not implemented")
 }
 func (UnimplementedAdminServer) DataRequests(context.Context, *DataRequestsRequest) (*DataRequestsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method DataRequests not implemented")
@@ -4115,6 +4133,24 @@ func _Admin_HeldPeriods_Handler(srv interface{}, ctx context.Context, dec func(i
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(AdminServer).HeldPeriods(ctx, req.(*HeldPeriodsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_LostTime_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(LostTimeRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).LostTime(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_LostTime_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).LostTime(ctx, req.(*LostTimeRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -5257,6 +5293,10 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "HeldPeriods",
 			Handler:    _Admin_HeldPeriods_Handler,
+		},
+		{
+			MethodName: "LostTime",
+			Handler:    _Admin_LostTime_Handler,
 		},
 		{
 			MethodName: "DataRequests",
