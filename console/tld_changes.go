@@ -89,11 +89,7 @@ func changePolicyDocument(req *request) (*change, error) {
 		if file.TLD != tld.Name {
 			return nil, invalid("toml", "The document is for "+string(file.TLD)+", not for "+string(tld.Name))
 		}
-		next, err := req.policyOf(file, tld)
-		if err != nil {
-			return nil, err
-		}
-		return req.planPolicy(tld, next)
+		return req.planDocument(file, tld)
 	}}, nil
 }
 
@@ -108,8 +104,8 @@ func decodePolicyDocument(text []byte) (*document.File, error) {
 	return file, nil
 }
 
-// policyOf returns the policy that a document stands for. inForce is nil for a new TLD.
-func (req *request) policyOf(file *document.File, inForce *registry.TLD) (*registry.TLD, error) {
+// planDocument returns the plan that puts a document into force. inForce is nil for a new TLD.
+func (req *request) planDocument(file *document.File, inForce *registry.TLD) (*plan, error) {
 	parent, err := req.parentOf(file.TLD)
 	if err != nil {
 		return nil, err
@@ -118,7 +114,12 @@ func (req *request) policyOf(file *document.File, inForce *registry.TLD) (*regis
 	if err != nil {
 		return nil, invalid("toml", err.Error())
 	}
-	return tld, nil
+	p, err := req.planPolicy(inForce, tld)
+	if err != nil {
+		return nil, err
+	}
+	p.Warnings = append(p.Warnings, p.asMessages(file.DescribeKept(tld)...)...)
+	return p, nil
 }
 
 // parentOf returns the TLD directly above a name, or nil.
@@ -219,6 +220,13 @@ func addTLD(req *request) (*change, error) {
 		},
 		{Name: "toml", Label: "Or a policy file, in the place of all this", Kind: fieldFile},
 	}, Plan: func() (*plan, error) {
+		if text := req.file("toml"); len(text) > 0 {
+			file, err := decodePolicyDocument(text)
+			if err != nil {
+				return nil, err
+			}
+			return req.planDocument(file, nil)
+		}
 		next, err := req.parseTLD()
 		if err != nil {
 			return nil, err
@@ -228,13 +236,6 @@ func addTLD(req *request) (*change, error) {
 }
 
 func (req *request) parseTLD() (*registry.TLD, error) {
-	if text := req.file("toml"); len(text) > 0 {
-		file, err := decodePolicyDocument(text)
-		if err != nil {
-			return nil, err
-		}
-		return req.policyOf(file, nil)
-	}
 	name, err := typed.Name(strings.TrimPrefix(req.value("name"), "."))
 	if err != nil {
 		return nil, invalid("name", err.Error())

@@ -94,7 +94,7 @@ type TLDPolicy struct {
 
 	DirectPriceChanges []DirectPriceChange `toml:"direct_price_changes" label:"Retail price changes" doc:"Each entry replaces the prices of direct customers from a given time on. List the earliest first."`
 	Promotions         []Promotion         `toml:"promotions" label:"Promotions" doc:"Each entry lowers some prices for a period, without a token. If several apply, the lowest price holds."`
-	Approval           StaffApproval       `toml:"approval" doc:"With manual review, the listed commands of registrars wait until a staff user approves them. If the whole table is omitted, the current settings are kept."`
+	Approval           StaffApproval       `toml:"approval" doc:"With manual review, the listed commands of registrars wait until a staff user approves them. Each key that is omitted keeps its current value."`
 	RDDS               RDDSPolicy          `toml:"rdds" doc:"These settings control what RDAP and WHOIS show."`
 	Signing            SigningPolicy       `toml:"signing" doc:"These settings control DNSSEC for the TLD's zone. If the table is omitted, DNSSEC is off."`
 	Automation         Automation          `toml:"automation" doc:"These settings have the registry ask the name servers of domains. They need a node with a prober. If the table is omitted, all are off."`
@@ -149,5 +149,5 @@ type TLDPolicy struct {
 	Records []OwnRecord   `toml:"records" label:"The zone's own records" doc:"Each entry is a record at the TLD itself or under a reserved label, with the TTL apex_ttl_seconds. A TLD may have up to 100."`
 	Parking ParkingPolicy `toml:"parking" doc:"With parking, the registry's own name servers answer for domains that have no name servers. ICANN does not allow this in gTLDs."`
 
-	Escrow []EscrowRecipient `toml:"escrow,omitempty" label:"Escrow recipients" doc:"Each entry is a recipient of escrow deposits. A TLD may have up to 8."`
+	Escrow []EscrowRecipient `toml:"escrow,omitempty" label:"Escrow recipients" doc:"Each entry is a recipient of escrow deposits. A TLD may have up to 8. A file without any entry keeps the current ones, unless it begins with the line escrow = []."`
 }

@@ -30,6 +30,8 @@ type tldApplication struct {
 	parent CurrentPolicy
 	// isNewLevel is set for any new second level.
 	isNewLevel bool
+	// kept describes the protections that hold although the file leaves them out.
+	kept []string
 }
 
 func newTLDApplyCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -48,8 +50,8 @@ only with --second-levels. A new second level gets its parent's loaded reserved 
 
 The file replaces the whole policy: a key that it leaves out gets its default. Only the prices,
 auto_renew, the periods of deletion, sacrificial_domain, contacts_at_transfer, transfer_codes,
-rdds.closed_searches, direct.enabled and [approval] keep their current values. The file of a new TLD
-must state its four prices.`,
+rdds.closed_searches, direct.enabled, [[escrow]] and the keys of [approval] keep their current values.
+The file of a new TLD must state its four prices.`,
 		Example: "  cadastre tld apply -f example.toml\n  cadastre tld apply -f example.toml --dry-run",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -63,7 +65,13 @@ must state its four prices.`,
 			if err != nil {
 				return err
 			}
-			return reviewAndApplyPolicy(cmd.Context(), a, flags, file.TLD, &how, file.Policy)
+			return reviewAndApplyPolicy(cmd.Context(), a, flags, file.TLD, &how, func(inForce, parent *registry.TLD) (*registry.TLD, error) {
+				tld, err := file.Policy(inForce, parent)
+				if err == nil {
+					how.kept = file.DescribeKept(tld)
+				}
+				return tld, err
+			})
 		},
 	}
 	cmd.Flags().StringVarP(&how.file, "file", "f", "", "the policy file, TOML; - reads standard input")
@@ -172,6 +180,7 @@ func reviewAndApplyPolicy(
 			return err
 		}
 	}
+	a.PrintNotes(how.kept)
 	changed, err := changedPrices(reading, a, client, &tld.Policy)
 	if err != nil {
 		return err
@@ -186,7 +195,7 @@ func reviewAndApplyPolicy(
 	}
 	document := map[string]any{
 		"tld": tld.Name, "difference": append([]string{}, diff...), "applied": false, "price_changes_in_force": changed, "warnings": append([]string{}, warnings...),
-		"misfits": reportMisfits(ctx, a, client, current.tld, tld), "second_levels": listed,
+		"misfits": reportMisfits(ctx, a, client, current.tld, tld), "second_levels": listed, "kept": append([]string{}, how.kept...),
 	}
 	if len(diff) == 0 || how.dryRun {
 		return a.PrintResult(document, fmt.Sprintf("%d lines differ; nothing was changed.", len(diff)))

@@ -70,7 +70,7 @@ func Decode(r io.Reader, name string) (*File, error) {
 func (f *File) Policy(inForce, parent *registry.TLD) (*registry.TLD, error) {
 	doc := reflect.New(f.doc.Type()).Elem()
 	doc.Set(f.doc)
-	if err := f.fillOmitted(doc, inForce); err != nil {
+	if err := f.fillOmitted(doc, inForce, parent); err != nil {
 		return nil, fmt.Errorf("%s: %w", f.name, err)
 	}
 	tld, err := parse(doc)
@@ -79,9 +79,6 @@ func (f *File) Policy(inForce, parent *registry.TLD) (*registry.TLD, error) {
 	}
 	recordEmpty(f.tables, &tld.Policy)
 	includeAllRegistrars(f.tables, tld)
-	if parent != nil && inForce == nil {
-		f.protectNewLevel(tld, parent)
-	}
 	return tld, nil
 }
 
@@ -114,10 +111,10 @@ func dropExtendedLists(text string) string {
 // recordEmpty distinguishes the settings that a document sets to empty from those that it leaves
 // out, where the latter keep their value.
 func recordEmpty(keys map[string]any, p *registry.TLDPolicy) {
-	if _, isSet := keys["sacrificial_domain"]; isSet && p.SacrificialDomain == "" {
+	if isGiven(keys, "sacrificial_domain") && p.SacrificialDomain == "" {
 		p.NoSacrificialDomain = true
 	}
-	_, p.Approval.IsGiven = keys["approval"]
+	p.Approval.IsGiven = isGiven(keys, "approval")
 }
 
 func parseName(doc reflect.Value) (registry.DomainName, error) {

@@ -12,22 +12,35 @@ import (
 	"cadastre/registry/policy"
 )
 
+const reviewKey = "approval.needed_for"
+
 // The keys whose zero would give names, money or data away. A document that omits one keeps the value in
-// force. A new TLD must state the prices for registrars, and takes the others from Default.
+// force. A new TLD must state the prices for registrars, and takes the others from startingPolicy.
+// So applying a document a second time changes nothing.
 var (
 	registrarPrices = []string{"create_price", "renew_price", "transfer_price", "restore_price"}
 	retailPrices    = []string{"direct.create_price", "direct.renew_price", "direct.restore_price"}
 	protections     = []string{
 		"auto_renew", "expiry_grace_days", "redemption_days", "pending_delete_days", "contacts_at_transfer", "transfer_codes",
 		"rdds.closed_searches", "direct.enabled",
+		escrowKey, reviewKey, "approval.people", "approval.days", "approval.verified_passes",
 	}
 )
 
+// startingPolicy returns what a new TLD has in the place of a policy in force. parent is nil unless it is a second level.
+func startingPolicy(name registry.DomainName, parent *registry.TLD) *registry.TLD {
+	start := Default(name, []registry.ApexServer{{}})
+	if parent != nil {
+		ProtectLevel(start, parent)
+	}
+	return start
+}
+
 // fillOmitted gives doc the values of those keys that the file omits. inForce is nil for a new TLD.
-func (f *File) fillOmitted(doc reflect.Value, inForce *registry.TLD) error {
+func (f *File) fillOmitted(doc reflect.Value, inForce, parent *registry.TLD) error {
 	base := inForce
 	if inForce == nil {
-		base = Default(f.TLD, []registry.ApexServer{{}})
+		base = startingPolicy(f.TLD, parent)
 	}
 	kept := valuesOf(base)
 	keepsPrices := inForce != nil && doc.FieldByName("Currency").String() == inForce.Policy.Currency
@@ -57,16 +70,25 @@ func (f *File) fillOmitted(doc reflect.Value, inForce *registry.TLD) error {
 	return &KeyError{Key: missing[0], Err: errors.New(reason)}
 }
 
-// protectNewLevel does what ProtectLevel does, for the keys that the file omits.
-func (f *File) protectNewLevel(level, parent *registry.TLD) {
-	protected := *level
-	ProtectLevel(&protected, parent)
-	if !isGiven(f.tables, escrowKey) {
-		level.Policy.Escrow = protected.Policy.Escrow
+// DescribeKept returns a sentence for the deposits and one for the review, if the policy has them although the file
+// leaves them out. Each says what to write to end them. tld is what Policy has returned.
+func (f *File) DescribeKept(tld *registry.TLD) (sentences []string) {
+	p := &tld.Policy
+	if len(p.Escrow) > 0 && !isGiven(f.tables, escrowKey) {
+		var recipients []string
+		for _, recipient := range p.Escrow {
+			recipients = append(recipients, recipient.To)
+		}
+		sentences = append(sentences, fmt.Sprintf(
+			"The file leaves out escrow, so deposits of %s go to %s. To have none, begin the file with the line escrow = [].",
+			tld.Name, strings.Join(recipients, " and ")))
 	}
-	if !isGiven(f.tables, "approval.needed_for") {
-		level.Policy.Approval.NeededFor = protected.Policy.Approval.NeededFor
+	if len(p.Approval.NeededFor) > 0 && !isGiven(f.tables, reviewKey) {
+		sentences = append(sentences, fmt.Sprintf(
+			"The file leaves out %s, so staff review these orders in %s: %s. To have no review, write needed_for = [] under [approval].",
+			reviewKey, tld.Name, strings.Join(staffNeeds(p.Approval.NeededFor), ", ")))
 	}
+	return sentences
 }
 
 // valueIn returns the value of a key such as "direct.renew_price", or nil. The decoder of
