@@ -27,7 +27,7 @@ type planInput struct {
 	Remove      []string               `json:"remove,omitempty" for:"status" doc:"For status: server statuses to remove."`
 	NameServers *[]registry.DomainName `json:"name_servers,omitempty" for:"set" doc:"For set. An empty list removes all."`
 	DS          *[]string              `json:"ds,omitempty" for:"set" doc:"For set: DS records as in a zone file. An empty list removes all."`
-	KeepDS      bool                   `json:"keep_ds,omitempty" for:"set" doc:"For set: keep the DS records. Replacing all name servers of a signed name needs this or ds."`
+	KeepDS      bool                   `json:"keep_ds,omitempty" for:"set" doc:"For set: keep the DS records. Giving a signed name a new name server needs this or ds."`
 	PriceClass  *string                `json:"price_class,omitempty" for:"set" doc:"For set. It also needs the role policy."`
 	Registrant  registry.ContactID     `json:"registrant,omitempty" for:"set transfer" doc:"For set and transfer."`
 	To          registry.RegistrarID   `json:"to,omitempty" for:"transfer" doc:"For transfer: the new registrar."`

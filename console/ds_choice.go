@@ -1,19 +1,22 @@
 package console
 
 import (
+	"slices"
+
 	"cadastre/admin/plans"
 	"cadastre/epp/orders"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
-// Whoever replaces all name servers of a signed name decides about its DS records. A form that has the
+// Whoever gives a signed name a new name server or address decides about its DS records. A form that has the
 // records replaces them when they are edited. Its field dsChoice keeps or removes them.
 
 const dsChoice, keepDS, removeDS = "former-ds", "keep", "remove"
 
 func dsChoiceField() field {
 	return field{
-		Name: dsChoice, Label: "If all name servers of a signed name are replaced", Kind: fieldSelect,
+		Name: dsChoice, Label: "If a signed name gets a new name server or address", Kind: fieldSelect,
 		Hint:    "Keep its DS records only if the new servers sign with the same keys.",
 		Options: []option{{"", "Ask me about its DS records"}, {keepDS, "Keep its DS records"}, {removeDS, "Remove its DS records"}},
 	}
@@ -52,4 +55,33 @@ func (o *ordering) withDSChoice(i *orderItem, want orders.Parts, how string) (or
 		return want, askAboutDS(dsChoice, how, i.name)
 	}
 	return want, nil
+}
+
+// findSignedOwner returns the signed name that a host lies under and serves, or nil. Other users of the host are not
+// the business of its registrar.
+func findSignedOwner(tx *store.ReadTx, host *registry.Host) *registry.Domain {
+	d, found := tx.Domain(host.Superordinate)
+	if !found || !d.IsSigned() || !slices.Contains(d.NameServers, host.Name) {
+		return nil
+	}
+	return d
+}
+
+// dsChoiceFieldsOfHost returns the question for the form of a host. A change of a host cannot remove the records.
+func dsChoiceFieldsOfHost(tx *store.ReadTx, host *registry.Host) []field {
+	if findSignedOwner(tx, host) == nil {
+		return nil
+	}
+	choice := dsChoiceField()
+	choice.Options = slices.DeleteFunc(choice.Options, func(o option) bool { return o.Value == removeDS })
+	return []field{choice}
+}
+
+// requireDSChoiceOfHost asks about the DS records if a host gets new addresses, and its own signed name uses it.
+func (o *ordering) requireDSChoiceOfHost(host *registry.Host, added []string) error {
+	owner := findSignedOwner(o.tx, host)
+	if owner == nil || len(added) == 0 || o.entry(dsChoice) == keepDS {
+		return nil
+	}
+	return askAboutDS(dsChoice, "Choose to keep the records, or first remove or replace them on the name's page", string(owner.Name))
 }

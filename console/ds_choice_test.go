@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-const asksAboutDS = "replaces all name servers of the signed name"
+const asksAboutDS = "brings a new name server or address to the signed name"
 
 func (s *site) registerSigned(t *testing.T, name string) {
 	t.Helper()
@@ -31,6 +31,20 @@ func TestFormsAskAboutTheDSRecordsOfANameThatLosesItsServers(t *testing.T) {
 		if info := s.epp(t, "registrar-a", "info", "domain", name); strings.Contains(info, "4711 13 2") || !strings.Contains(info, "ns.new.invalid") {
 			t.Errorf("%s:\n%s", form.path, info)
 		}
+	}
+}
+
+func TestFormOfAHostAsksAboutTheDSRecordsOfItsName(t *testing.T) {
+	s := sample(t)
+	s.registerSigned(t, "ds-host.example")
+	s.epp(t, "registrar-a", "create", "host", "ns.ds-host.example", "--ip", "185.12.5.1")
+	const path = "/do/host/update?name=ns.ds-host.example"
+	s.as(t, "tech-a").get(path).submit("Show", "addresses", "185.99.7.1").lacks(asksAboutDS)
+	s.epp(t, "registrar-a", "update", "domain", "ds-host.example", "--add-ns", "ns.ds-host.example")
+	asked := s.as(t, "tech-a").get(path).submit("Show", "addresses", "185.99.7.1").has(asksAboutDS + " ds-host.example")
+	asked.submit("Show", "former-ds", "keep").lacks(asksAboutDS).submit("Change ns.ds-host")
+	if info := s.epp(t, "registrar-a", "info", "host", "ns.ds-host.example"); !strings.Contains(info, "185.99.7.1") {
+		t.Errorf("the host is:\n%s", info)
 	}
 }
 

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
@@ -20,10 +21,11 @@ func hostOrders() []order {
 	}, {
 		kind: kind, verb: "update", title: "Change a host", subtitle: "It changes for every name that uses it.",
 		action: "Change", done: "Changed", line: "update", isEdit: true, compose: composeHostUpdate,
-		fields: func(_ *ordering, i *orderItem) []field {
+		fields: func(o *ordering, i *orderItem) []field {
 			have := addresses
 			have.Value = strings.Join(asTexts(i.host.Addresses), " ")
-			return []field{{Name: "new", Label: "Host name", Kind: fieldHost, Value: i.name, Required: true, Mono: true}, have, clientStatusField(kind, i.statuses)}
+			name := field{Name: "new", Label: "Host name", Kind: fieldHost, Value: i.name, Required: true, Mono: true}
+			return slices.Concat([]field{name, have}, dsChoiceFieldsOfHost(o.tx, i.host), []field{clientStatusField(kind, i.statuses)})
 		},
 	}, {
 		kind: kind, verb: "delete", title: "Delete a host",
@@ -85,5 +87,5 @@ func composeHostUpdate(o *ordering, i *orderItem) error {
 		update.NewName, i.flags, o.next = string(name), append(i.flags, "--new-name", string(name)), pathTo("hosts", string(name))
 		i.shows("Host name", i.name, string(name))
 	}
-	return err
+	return cmp.Or(err, o.requireDSChoiceOfHost(i.host, added))
 }

@@ -59,7 +59,7 @@ func bulkActions() []bulkAction {
 			Fields: slices.Concat([]field{
 				{Name: "ns", Label: "Name servers", Kind: fieldServers, Hint: "One on each line.", Mono: true},
 				{Name: "ds", Label: "DS records", Kind: fieldSelect, Options: []option{
-					{"", "Ask me if a signed name loses all its name servers"}, {keepDS, "Keep them"}, {removeDS, "Remove them"},
+					{"", "Ask me if a signed name gets a new name server"}, {keepDS, "Keep them"}, {removeDS, "Remove them"},
 				}},
 				{Name: "registrant", Label: "Registrant", Hint: "The id of a contact of their registrar, as for the other roles."},
 			}, roleFields(&registry.Domain{}, ""), []field{inCase}),

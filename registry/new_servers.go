@@ -5,14 +5,24 @@ import (
 	"strings"
 )
 
-// NeedsDSChoice reports whether these name servers replace all those of a signed name. Only a person
-// knows whether the new servers sign with the same keys, and if they do not, the old DS records make
-// the name unreachable. A server may be followed by its addresses, after a space.
-func (d *Domain) NeedsDSChoice(servers []string) bool {
-	former := d.NameServerNames()
-	stays := func(server string) bool {
-		name, _, _ := strings.Cut(server, " ")
-		return slices.Contains(former, DomainName(name))
+// NeedsDSChoice reports whether these name servers give a signed name a new server or a new address. Only a person
+// knows whether that server signs with the same keys. If it does not, the old DS records make the name unreachable.
+//
+// A server may be followed by its addresses, after spaces. hosts has the present addresses of the name's host objects.
+func (d *Domain) NeedsDSChoice(servers []string, hosts ...HostAttribute) bool {
+	var present []string
+	for _, name := range d.NameServerNames() {
+		present = append(present, string(name))
 	}
-	return d.IsSigned() && len(servers) > 0 && !slices.ContainsFunc(servers, stays)
+	for _, server := range slices.Concat(d.HostAttributes, hosts) {
+		for _, address := range server.Addresses {
+			present = append(present, string(server.Name)+" "+address.String())
+		}
+	}
+	isNew := func(server string) bool {
+		name, addresses, _ := strings.Cut(server, " ")
+		isNewAddress := func(address string) bool { return !slices.Contains(present, name+" "+address) }
+		return !slices.Contains(present, name) || slices.ContainsFunc(strings.Fields(addresses), isNewAddress)
+	}
+	return d.IsSigned() && slices.ContainsFunc(servers, isNew)
 }

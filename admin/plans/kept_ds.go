@@ -8,7 +8,7 @@ import (
 	"cadastre/registry"
 )
 
-// KeepsFormerDS reports whether a change replaces all name servers of a signed name and leaves its DS records.
+// KeepsFormerDS reports whether a change gives a signed name a new name server and leaves its DS records.
 // Whoever asks for such a change has to say that this is meant.
 func KeepsFormerDS(d *registry.Domain, c *fsmpb.DomainServerSet) bool {
 	return c.GetDs() == nil && d.NeedsDSChoice(c.GetNameServers().GetNames())
@@ -16,7 +16,7 @@ func KeepsFormerDS(d *registry.Domain, c *fsmpb.DomainServerSet) bool {
 
 // DSQuestion says why a choice about the DS records of these names is needed. The caller adds how it is made.
 func DSQuestion(names []string) string {
-	return fmt.Sprintf("this replaces all name servers of the signed %s %s%s. If the DS records stay and the new servers sign with other keys, "+
+	return fmt.Sprintf("this brings a new name server or address to the signed %s %s%s. If the DS records stay and the new servers sign with other keys, "+
 		"or not at all, validating resolvers fail", either(len(names) == 1, "name", "names"),
 		strings.Join(names[:min(len(names), maxNamesInWarning)], ", "), either(len(names) > maxNamesInWarning, " and others", ""))
 }

@@ -16,7 +16,8 @@ func TestKeepsFormerDS(t *testing.T) {
 		want   bool
 	}{
 		"all servers":    {signed, &fsmpb.DomainServerSet{NameServers: servers("c.test")}, true},
-		"one stays":      {signed, &fsmpb.DomainServerSet{NameServers: servers("a.test", "c.test")}, false},
+		"one stays":      {signed, &fsmpb.DomainServerSet{NameServers: servers("a.test", "c.test")}, true},
+		"one goes":       {signed, &fsmpb.DomainServerSet{NameServers: servers("a.test")}, false},
 		"the records go": {signed, &fsmpb.DomainServerSet{NameServers: servers("c.test"), Ds: &fsmpb.DelegationSignerSet{}}, false},
 		"unsigned":       {&registry.Domain{}, &fsmpb.DomainServerSet{NameServers: servers("c.test")}, false},
 		"another action": {signed, nil, false},

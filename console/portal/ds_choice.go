@@ -4,9 +4,11 @@ import (
 	"net/http"
 
 	"cadastre/epp/orders"
+	"cadastre/registry"
+	"cadastre/store"
 )
 
-// Whoever replaces all name servers of a signed name decides about its DS records. The form of the name
+// Whoever gives a signed name a new name server or address decides about its DS records. The form of the name
 // servers asks when it is sent with such a change, and the answer takes effect together with the servers.
 
 const dsChoice, keepDS, replaceDS, removeDS = "former_ds", "keep", "replace", "remove"
@@ -17,7 +19,7 @@ func (v *visit) dsChoiceFields() []field {
 		return nil
 	}
 	servers, err := v.parseServers()
-	if !v.r.PostForm.Has(dsChoice) && (err != nil || !v.domain.NeedsDSChoice(v.serverParts(servers))) {
+	if !v.r.PostForm.Has(dsChoice) && (err != nil || !v.needsDSChoice(servers)) {
 		return nil
 	}
 	choice := field{Name: dsChoice, Label: v.text("servers.ds_label"), Hint: v.text("servers.ds_hint"), Options: []option{
@@ -28,8 +30,26 @@ func (v *visit) dsChoiceFields() []field {
 	return []field{choice, records}
 }
 
+// needsDSChoice reports whether the typed servers give a signed name a new server or address.
+func (v *visit) needsDSChoice(servers []registry.HostAttribute) bool {
+	var typed []string
+	var hosts []registry.HostAttribute
+	_ = v.view(func(tx *store.ReadTx) error { // without the hosts, every address counts as new
+		for _, name := range v.domain.NameServers {
+			if host, found := tx.Host(name); found {
+				hosts = append(hosts, registry.HostAttribute{Name: name, Addresses: host.Addresses})
+			}
+		}
+		return nil
+	})
+	for _, s := range servers {
+		typed = append(typed, orders.Server(s.Name, s.Addresses))
+	}
+	return v.domain.NeedsDSChoice(typed, hosts...)
+}
+
 // chosenSigners returns the records that the name is to have with these name servers.
-func (v *visit) chosenSigners(servers []string) ([]string, error) {
+func (v *visit) chosenSigners(servers []registry.HostAttribute) ([]string, error) {
 	choice := v.value(dsChoice)
 	hasRecords := v.r.PostForm.Has(dsChoice) && v.value("records") != ""
 	switch {
@@ -41,7 +61,7 @@ func (v *visit) chosenSigners(servers []string) ([]string, error) {
 		return nil, v.invalid(dsChoice, "servers.ds_unused")
 	case choice == removeDS:
 		return nil, nil
-	case choice != keepDS && v.domain.NeedsDSChoice(servers):
+	case choice != keepDS && v.needsDSChoice(servers):
 		return nil, v.invalid(dsChoice, "servers.ds_needed")
 	default:
 		return orders.PartsOf(v.domain)[orders.Signers], nil

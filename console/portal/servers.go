@@ -142,7 +142,7 @@ func setServers(v *visit) error {
 	want := v.serverParts(servers)
 	parts := orders.PartsOf(v.domain)
 	parts[orders.Servers] = want
-	if parts[orders.Signers], err = v.chosenSigners(want); err != nil {
+	if parts[orders.Signers], err = v.chosenSigners(servers); err != nil {
 		return err
 	}
 	var steps []step
