@@ -118,7 +118,7 @@ func eraseContact(c *call, in *eraseContactInput) (*Outcome, error) {
 }
 
 type eraseTextInput struct {
-	Subject string `json:"subject" max:"255" example:"meadow.example" doc:"For a note, the name that its entry in the history has. For a reason, the object's ROID."`
+	Subject string `json:"subject" max:"255" example:"meadow.example" doc:"For a note, the name that its entry in the history has. For a reason, the object's ROID. For the reason of a plan, give only this, such as plan 9."`
 	Note    uint64 `json:"note,omitempty" doc:"The number of the note."`
 	SvTRID  string `json:"svtrid,omitempty" max:"64" doc:"The change whose reason is erased."`
 	reasoned
@@ -126,6 +126,9 @@ type eraseTextInput struct {
 
 func eraseText(c *call, in *eraseTextInput) (_ *Outcome, err error) {
 	erase := &fsmpb.TextErase{Subject: in.Subject}
+	if number := registry.ParsePlanSubject(in.Subject); number != 0 {
+		erase = privacy.PlanReasonErase(number)
+	}
 	if in.SvTRID != "" {
 		if erase, err = privacy.ReasonErase(in.Subject, in.SvTRID); err != nil {
 			return nil, err

@@ -3,6 +3,7 @@ package console
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/privacy"
@@ -18,7 +19,7 @@ func eraseNoteAddress(n *visible.Note) string {
 }
 
 func eraseText(req *request) (*change, error) {
-	fields := []field{{Name: "name", Label: "About", Hint: "The name, id or case whose history has the text.", Required: true, Mono: true}}
+	fields := []field{{Name: "name", Label: "About", Hint: "The name, id or case whose history has the text, or a plan such as plan 9.", Required: true, Mono: true}}
 	which := field{Name: "which", Label: "Note or reason", Kind: fieldSelect, Options: []option{{Label: "Choose"}}}
 	about := req.value("name")
 	err := req.readVisible(func(v *visible.View) error {
@@ -46,6 +47,10 @@ func eraseText(req *request) (*change, error) {
 					Lines:    []string{req.lineAbout([]string{"note", "erase"}, nil, name, which)},
 					Commands: []*fsmpb.Command{{Body: &fsmpb.Command_TextErase{TextErase: erase}}},
 				}
+				if erase.GetIsPlan() {
+					p.Lines = []string{req.lineAbout([]string{"note", "erase"}, nil, strings.Fields(erase.GetSubject())...)}
+					p.Notes = append(p.Notes, "The reason also leaves the changes that the plan has made.")
+				}
 				return nil
 			})
 			return p, err
@@ -68,8 +73,15 @@ func (req *request) erasableTexts(v *visible.View, name string) (options []optio
 	return options
 }
 
-// findText finds a note by its number, or a reason by the svTRID of its change.
+// findText finds a note by its number, a reason by the svTRID of its change, or the reason of a plan.
 func findText(v *visible.View, name, which string) (*fsmpb.TextErase, visible.Text, error) {
+	if number := registry.ParsePlanSubject(name); number != 0 {
+		p, found := v.Plan(number)
+		if !found {
+			return nil, visible.Text{}, invalid("name", "There is no such plan")
+		}
+		return privacy.PlanReasonErase(number), p.Reason, nil
+	}
 	for _, n := range v.NotesOf(name, maxNotesRead) {
 		if strconv.FormatUint(n.Number, 10) == which {
 			return &fsmpb.TextErase{Subject: name, Note: n.Number}, n.Text, nil

@@ -47,6 +47,14 @@ func planActions(p *clusterpb.Plan) []link {
 	}
 }
 
+// linkToEraseReason returns the button that erases the reason of a plan, if it still has one.
+func linkToEraseReason(p *clusterpb.Plan) []link {
+	if p.GetReason() == "" || p.GetReason() == registry.ErasedText {
+		return nil
+	}
+	return []link{{Text: "Erase its reason", URL: withQuery(eraseTextPath, "name", registry.PlanSubject(p.GetNumber()), "preview", "1")}}
+}
+
 // actionOfPlan says what a plan does.
 func (req *request) actionOfPlan(p *clusterpb.Plan) string {
 	text := upperFirst(p.GetAction())
@@ -131,7 +139,7 @@ func listPlanObjects(req *request) (*list, error) {
 	}
 	number, onlyLeft := p.GetNumber(), req.value("show") == "left"
 	h := head{
-		Title: fmt.Sprint("Plan ", number), Crumbs: planCrumbs(), Actions: planActions(p),
+		Title: fmt.Sprint("Plan ", number), Crumbs: planCrumbs(), Actions: append(planActions(p), linkToEraseReason(p)...),
 		Subtitle: fmt.Sprintf("%s, by %s. %s: %s.", req.actionOfPlan(p), p.GetAuthor(), keyText(p.GetState()), planCountsText(p)),
 	}
 	return &list{

@@ -50,12 +50,13 @@ func erasureScenarios() []erasureScenario {
 		}},
 		{kind: registry.ErasureOfReason, verb: "text_erase", write: func(w *world) string {
 			result := w.because("Secretword is ill", "operator", "domain_server_update", `{"name": "one.example", "add_statuses": ["serverHold"]}`)
-			var queue registry.PollQueue
-			w.view(func(tx *store.ReadTx) { queue = tx.PollQueue("reg-a") })
-			for i := range queue.Count { // the registrar's message has the reason too
-				w.must(fmt.Sprintf(`reg-a poll_ack {"sequence": %d}`, queue.Head+i))
-			}
+			w.readMessages()
 			return w.reasonToErase(result)
+		}},
+		{kind: registry.ErasureOfPlanReason, verb: "text_erase", write: func(w *world) string {
+			number := w.lockByPlan("Secretword is ill", "one.example")
+			w.readMessages()
+			return fmt.Sprintf(`{"subject": "plan %d", "is_plan": true}`, number)
 		}},
 	}
 }

@@ -32,6 +32,7 @@ const (
 	ErasureOfPortalRequest ErasureKind = "portal_request"
 	ErasureOfNote          ErasureKind = "note"
 	ErasureOfReason        ErasureKind = "reason"
+	ErasureOfPlanReason    ErasureKind = "plan_reason"
 )
 
 // Erasure says which fields are erased from which versions of a contact, or which other record is
@@ -46,8 +47,8 @@ type Erasure struct {
 	// From is the first version that is erased, if the contact has described other people too. For
 	// ErasureOfReason, it is the version that has the reason.
 	From LogPlace `json:"from,omitzero"`
-	// Subject is the reference of a report or a request, what a note is about, or the ROID of the
-	// object whose version has the reason.
+	// Subject is the reference of a report or a request, what a note is about, the ROID of the
+	// object whose version has the reason, or a PlanSubject.
 	Subject string `json:"subject,omitempty"`
 	// Note is the number of a note.
 	Note uint64 `json:"note,omitempty"`
@@ -71,6 +72,8 @@ func (e *Erasure) About() string {
 		return fmt.Sprintf("note %d about %s", e.Note, e.Subject)
 	case e.Kind == ErasureOfReason:
 		return fmt.Sprintf("reason for the change of %s in entry %d", e.Subject, e.From.Index)
+	case e.Kind == ErasureOfPlanReason:
+		return "reason for " + e.Subject
 	default:
 		return strings.ReplaceAll(string(e.Kind), "_", " ") + " " + e.Subject
 	}

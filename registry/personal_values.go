@@ -20,7 +20,9 @@ const (
 // letters. The zero value finds nothing, and has the rules of the latest feature level.
 type PersonalValues struct {
 	rules wordRules
-	terms []searchTerm
+	// isExact is set below LevelSpacedNumbers, where a number is found only as it is stored.
+	isExact bool
+	terms   []searchTerm
 	// staying are the values of the contacts that were given to Remove.
 	staying []searchTerm
 	// isShared is the function that was given to Share, or nil.
@@ -29,7 +31,7 @@ type PersonalValues struct {
 
 // NewPersonalValues returns empty values with the rules of a feature level.
 func NewPersonalValues(level uint32) *PersonalValues {
-	return &PersonalValues{rules: wordRules{isASCIIOnly: level < LevelAllScripts}}
+	return &PersonalValues{rules: wordRules{isASCIIOnly: level < LevelAllScripts}, isExact: level < LevelSpacedNumbers}
 }
 
 // searchTerm is a term with the form in which it is compared.
@@ -38,10 +40,22 @@ type searchTerm struct {
 	folded string
 	// isLong is set if it is also found inside a longer word.
 	isLong bool
+	// compact is the term without separators if it is searched as a number, and otherwise empty.
+	compact string
 }
 
 func (p *PersonalValues) prepare(t PersonalTerm) searchTerm {
-	return searchTerm{PersonalTerm: t, folded: p.rules.fold(t.Text), isLong: p.rules.isLong(t.Text)}
+	term := searchTerm{PersonalTerm: t, folded: p.rules.fold(t.Text), isLong: p.rules.isLong(t.Text)}
+	if !p.isExact {
+		term.compact = compactNumber(term.folded)
+	}
+	return term
+}
+
+// hasNumber reports whether a folded text has the term as a number, in any grouping.
+func (p *PersonalValues) hasNumber(lower string, t searchTerm) bool {
+	start, _ := p.rules.findNumber(lower, t.compact, 0)
+	return start >= 0
 }
 
 // PersonalTerm is one value, or a part of one, that is looked for.
@@ -116,7 +130,9 @@ func (p *PersonalValues) Add(c *Contact, fields ...PersonalField) {
 // Remove takes all values of the contact out of the values that are looked for.
 func (p *PersonalValues) Remove(c *Contact) {
 	for _, kept := range p.termsOf(c, []PersonalField{AllFields}) {
-		p.terms = slices.DeleteFunc(p.terms, func(t searchTerm) bool { return t.folded == kept.folded })
+		p.terms = slices.DeleteFunc(p.terms, func(t searchTerm) bool {
+			return t.folded == kept.folded || (t.compact != "" && t.compact == kept.compact)
+		})
 		p.staying = append(p.staying, kept)
 	}
 }
@@ -140,7 +156,11 @@ func (p *PersonalValues) ShareNames(isShared func(name string) bool) {
 // TermsIn returns the terms that Redact would remove from any of the texts.
 func (p *PersonalValues) TermsIn(texts []string) (terms []PersonalTerm) {
 	for _, t := range p.terms {
-		if slices.ContainsFunc(texts, func(text string) bool { return p.rules.find(p.rules.fold(text), t.folded, 0, t.isLong) >= 0 }) {
+		hasTerm := func(text string) bool {
+			lower := p.rules.fold(text)
+			return p.rules.find(lower, t.folded, 0, t.isLong) >= 0 || p.hasNumber(lower, t)
+		}
+		if slices.ContainsFunc(texts, hasTerm) {
 			terms = append(terms, t.PersonalTerm)
 		}
 	}
@@ -148,8 +168,8 @@ func (p *PersonalValues) TermsIn(texts []string) (terms []PersonalTerm) {
 }
 
 // ValuesOfTerms returns PersonalValues that look for terms that TermsIn has returned.
-func ValuesOfTerms(terms []PersonalTerm) *PersonalValues {
-	p := &PersonalValues{}
+func ValuesOfTerms(terms []PersonalTerm, level uint32) *PersonalValues {
+	p := &PersonalValues{isExact: level < LevelSpacedNumbers}
 	for _, t := range terms {
 		p.terms = append(p.terms, p.prepare(t))
 	}
@@ -175,6 +195,9 @@ func (p *PersonalValues) Identify(text string) bool {
 		// A number may directly follow its country code, so it may be part of a longer word. A
 		// longer name or address is another person's.
 		isNumber := t.Identifies == fieldVoice || t.Identifies == fieldFax || t.Identifies == fieldIdentity
+		if isNumber && p.hasNumber(lower, t) {
+			return true
+		}
 		at := p.rules.find(lower, t.folded, 0, isNumber)
 		if at < 0 || t.Identifies != fieldName || p.isShared == nil {
 			return at >= 0
@@ -217,14 +240,20 @@ func replaceCovered(text, lower string, covered []bool) string {
 
 // cover returns which bytes of a text in lower case belong to a term, nil if none does.
 func (p *PersonalValues) cover(lower string) (covered []bool) {
+	mark := func(from, to int) {
+		if covered == nil {
+			covered = make([]bool, len(lower))
+		}
+		for i := from; i < to; i++ {
+			covered[i] = true
+		}
+	}
 	for _, term := range p.terms {
 		for from := p.rules.find(lower, term.folded, 0, term.isLong); from >= 0; from = p.rules.find(lower, term.folded, from+1, term.isLong) {
-			if covered == nil {
-				covered = make([]bool, len(lower))
-			}
-			for i := from; i < from+len(term.folded); i++ {
-				covered[i] = true
-			}
+			mark(from, from+len(term.folded))
+		}
+		for from, to := p.rules.findNumber(lower, term.compact, 0); from >= 0; from, to = p.rules.findNumber(lower, term.compact, to) {
+			mark(from, to)
 		}
 	}
 	return covered

@@ -28,7 +28,7 @@ func TestRedactInEveryScript(t *testing.T) {
 		{"דוד כהן", "לדוד כהן", "ל[erased]", true, true},
 	} {
 		values := valuesOfName(registry.LevelAllScripts, c.name)
-		for _, v := range []*registry.PersonalValues{values, registry.ValuesOfTerms(values.TermsIn([]string{c.text}))} {
+		for _, v := range []*registry.PersonalValues{values, registry.ValuesOfTerms(values.TermsIn([]string{c.text}), registry.MaxFeatureLevel)} {
 			if got := v.RedactWithoutFragments(c.text); got != c.redacted || v.Identify(c.text) != c.identifies {
 				t.Errorf("%+v: got %q, identifies: %v", c, got, v.Identify(c.text))
 			}

@@ -1,5 +1,10 @@
 package registry
 
+import (
+	"strconv"
+	"strings"
+)
+
 // MaxPlanItems bounds the objects of one plan. Whoever makes a plan has all of them in memory.
 const MaxPlanItems = 1_000_000
 
@@ -57,3 +62,16 @@ func (c *PlanCounts) Add(outcome string) {
 
 // Total returns the number of objects.
 func (c PlanCounts) Total() uint64 { return c.Waiting + c.Changed + c.Partly + c.Unchanged + c.Left }
+
+// PlanSubject returns the name of a plan in the audit log, such as "plan 9".
+func PlanSubject(number uint64) string { return "plan " + strconv.FormatUint(number, 10) }
+
+// ParsePlanSubject is the inverse of PlanSubject. It also takes "Plan 9", as pages show it. It returns 0 for any other text.
+func ParsePlanSubject(text string) uint64 {
+	word, digits, _ := strings.Cut(text, " ")
+	number, err := strconv.ParseUint(digits, 10, 64)
+	if err != nil || (word != "plan" && word != "Plan") {
+		return 0
+	}
+	return number
+}

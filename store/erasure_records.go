@@ -15,6 +15,7 @@ var recordErasers = []struct {
 	{registry.ErasureOfPortalRequest, findPortalRequest},
 	{registry.ErasureOfNote, findNote},
 	{registry.ErasureOfReason, findReason},
+	{registry.ErasureOfPlanReason, findPlanReason},
 }
 
 // RecordErasureKinds lists the kinds that EraseRecord takes.

@@ -52,7 +52,12 @@ func findReason(tx *ReadTx, e *registry.Erasure) func(*Tx) {
 	if reason == "" || reason == registry.ErasedText {
 		return nil
 	}
-	return func(tx *Tx) { tx.eraseReason(e.From, reason) }
+	return func(tx *Tx) {
+		tx.eraseReason(e.From, reason)
+		if v.Plan != 0 && tx.FeatureLevel() >= registry.LevelReasonsOfPlans {
+			tx.eraseReasonOfPlan(v.Plan, reason)
+		}
+	}
 }
 
 // ChangesAt returns the versions that the command at a place of the log made.

@@ -179,10 +179,14 @@ func (tx *Tx) StagedObjects() (count int, isRepeated bool) {
 
 func (s *search) plan(k key, value []byte) {
 	p := decodePlan(value)
+	former := p.Reason
 	r := s.redaction()
 	r.Words(&p.Reason)
 	r.Whole(&p.CLTRID)
 	if s.takes(r, Quote{Kind: QuoteReason, Subject: "plan", At: p.CreatedAt, By: p.Author, Case: p.SecretCase}, neverRelated) {
 		s.write.set(k, writeRow(p, planFields))
+		if p.Reason != former && s.level >= registry.LevelReasonsOfPlans {
+			s.write.beginPlanReason(p.Number, former)
+		}
 	}
 }

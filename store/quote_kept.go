@@ -169,7 +169,7 @@ func (tx *Tx) ContinueKeptTexts(budget int, proposals RedactProposal) {
 			job.search = searchProgress{}
 		}
 		s := tx.newSearch(contact, proposals, &budget)
-		s.write, s.values, s.isWide, s.closed = tx, registry.ValuesOfTerms(kept.terms), true, &closedCase{id: task.Subject, until: kept.until}
+		s.write, s.values, s.isWide, s.closed = tx, registry.ValuesOfTerms(kept.terms, s.level), true, &closedCase{id: task.Subject, until: kept.until}
 		if present, exists := tx.Contact(s.id); exists && s.containsID {
 			s.values.Remove(present)
 		}

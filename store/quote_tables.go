@@ -327,6 +327,10 @@ func (s *search) version(roid registry.ROID, v *Version, isRelated func() bool) 
 		if v.Reason != reason {
 			s.replaceReason(v.Index, reason, v.Reason)
 		}
+		if v.Reason != reason && v.Plan != 0 && s.level >= registry.LevelReasonsOfPlans {
+			*s.budget -= costScan + costWrite
+			s.write.redactReasonsOfPlan(v.Plan, s.redaction().Words)
+		}
 	}
 }
 

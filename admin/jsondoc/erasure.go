@@ -10,7 +10,7 @@ import (
 // Erasure is an erasure that staff has ordered.
 type Erasure struct {
 	Number       uint64   `json:"number"`
-	Kind         string   `json:"kind" doc:"What was erased: contact, abuse_report, portal_request, note or reason."`
+	Kind         string   `json:"kind" doc:"What was erased: contact, abuse_report, portal_request, note, reason or plan_reason."`
 	ROID         string   `json:"roid" doc:"Of a contact."`
 	Fields       []string `json:"fields" doc:"Of a contact."`
 	SomeVersions bool     `json:"some_versions,omitempty" doc:"The contact has versions of other people, which stay."`

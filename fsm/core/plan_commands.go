@@ -53,7 +53,7 @@ func planSubject[C interface{ GetPlan() uint64 }](c C) string {
 	if c.GetPlan() == 0 {
 		return ""
 	}
-	return fmt.Sprint("plan ", c.GetPlan())
+	return registry.PlanSubject(c.GetPlan())
 }
 
 func rolesForPlan(command Command) []registry.PersonRole {

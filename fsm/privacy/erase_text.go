@@ -23,6 +23,11 @@ func textErase(ctx *core.Context, c *fsmpb.TextErase) (*fsmpb.Result, error) {
 	if last := ctx.Tx().LastVersionOf(registry.ROID(c.GetSubject())); last != nil {
 		subjects = append(subjects, last.Key)
 	}
+	if c.GetIsPlan() {
+		subjects = append(subjects, listSubjectsOfPlan(ctx.Read(), registry.ParsePlanSubject(c.GetSubject()))...)
+	} else if v := ctx.Tx().VersionMadeAt(registry.ROID(c.GetSubject()), e.From); v != nil {
+		subjects = append(subjects, listSubjectsOfPlan(ctx.Read(), v.Plan)...)
+	}
 	for _, change := range ctx.Tx().ChangesAt(e.From) {
 		subjects = append(subjects, change.Key, change.Content.Case, change.Content.SecretCase)
 		if change.Kind != registry.KindCase {
@@ -48,6 +53,9 @@ func textErase(ctx *core.Context, c *fsmpb.TextErase) (*fsmpb.Result, error) {
 }
 
 func erasureOfText(c *fsmpb.TextErase, at time.Time) *registry.Erasure {
+	if c.GetIsPlan() {
+		return &registry.Erasure{Kind: registry.ErasureOfPlanReason, Subject: c.GetSubject(), At: at}
+	}
 	if c.GetNote() != 0 {
 		return &registry.Erasure{Kind: registry.ErasureOfNote, Subject: c.GetSubject(), Note: c.GetNote(), At: at}
 	}
@@ -79,6 +87,11 @@ func ReasonErase(roid, svTRID string) (*fsmpb.TextErase, error) {
 func checkTextErase(k *core.Checker, c *fsmpb.TextErase) {
 	k.Require(len(c.GetSubject()) <= core.MaxTextChars && core.IsLine(c.GetSubject()),
 		"subject", c.GetSubject(), "give the name, id or ROID that the text is about")
-	k.Require((c.GetNote() == 0) != (c.GetIndex() == 0), "note", "", "give either the number of a note or the svTRID of a change")
+	if c.GetIsPlan() {
+		isPlan := registry.PlanSubject(registry.ParsePlanSubject(c.GetSubject())) == c.GetSubject()
+		k.Require(isPlan && c.GetNote() == 0 && c.GetIndex() == 0, "subject", c.GetSubject(), "give only the plan, such as \"plan 9\"")
+	} else {
+		k.Require((c.GetNote() == 0) != (c.GetIndex() == 0), "note", "", "give either the number of a note or the svTRID of a change")
+	}
 	k.Require(k.Reason != "", "reason", "", "say why the text is erased")
 }

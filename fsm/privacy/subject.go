@@ -21,6 +21,11 @@ func Subject(site SiteRequests) core.Subject {
 				Run: core.Step(continueKeptTexts),
 			},
 			{
+				Name: "plan_reasons", Title: "erasing the reason of a plan from the changes that it has made",
+				After: "former_use_index", Since: registry.LevelReasonsOfPlans, Tasks: core.Tasks(store.TaskPlanReason),
+				Run: core.Step(continuePlanReason),
+			},
+			{
 				Name: "retention", Title: "looking for data whose retention period is over",
 				After: "ledger_text_index", Since: registry.LevelErasure, Tasks: core.Tasks(store.TaskRetention), Pending: (*store.ReadTx).IsRetentionDue,
 				Run: core.Step(continueRetention),

@@ -49,6 +49,9 @@ func (g *dice) textErase() proto.Message {
 		}
 		for _, roid := range tx.ROIDsOf(registry.KindDomain, name) {
 			tx.History(roid, func(v *store.Version) bool {
+				if v.Plan != 0 && g.level >= registry.LevelReasonsOfPlans {
+					texts = append(texts, privacy.PlanReasonErase(v.Plan))
+				}
 				if v.Reason != "" {
 					texts = append(texts, &fsmpb.TextErase{Subject: string(roid), Index: v.Index, InEntry: v.InEntry})
 				}
