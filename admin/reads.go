@@ -51,7 +51,11 @@ func (s *Service) ListTLDs(ctx context.Context, _ *clusterpb.ListTLDsRequest) (*
 			}
 			listed := tldMessage(tld)
 			for _, freeze := range tx.Freezes() {
-				if freeze.TLD == tld.Name && freeze.Until.IsZero() {
+				switch {
+				case freeze.TLD != tld.Name || !freeze.Until.IsZero():
+				case freeze.With != "":
+					listed.FrozenWith = string(freeze.With)
+				default:
 					listed.FrozenSinceMs = cluster.UnixMilli(freeze.From)
 				}
 			}

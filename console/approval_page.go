@@ -81,6 +81,9 @@ func (p *proposalView) describeEffects(tz timeZone, tx *store.ReadTx, v *visible
 		p.before, p.effects = "Then", policyRows(tz, seen, proposedPolicy(seen, put), p.At)
 	case labels != nil && p.waits:
 		p.effects, _, p.counts = labels.compare(tx)
+		if load, isLoad := p.body.(*fsmpb.ReservedLoad); isLoad && load.GetWithSecondLevels() {
+			p.counts += " " + describeReach(listLevels(tx.TLDs(), labels.tld.Name))
+		}
 	default:
 		p.effects = p.rowsOf(tz, tx, v, p.body)
 	}

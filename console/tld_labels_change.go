@@ -50,7 +50,13 @@ func (k labelKind) isListed(tx *store.ReadTx, tld *registry.TLD, label string) b
 }
 
 func (k labelKind) load(req *request) (*change, error) {
-	tld, err := req.viewTLD(nil)
+	var levels []string
+	tld, err := req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+		if k == reservedLabels && tx.FeatureLevel() >= registry.LevelReachesSecondLevels {
+			levels = listLevels(req.ownTLDs(tx), tld.Name)
+		}
+		return nil
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -70,6 +76,11 @@ func (k labelKind) load(req *request) (*change, error) {
 			{"blocked", "Blocked: no allocation token opens it"}, {"reserved", "Reserved, even if it is blocked now"},
 		}})
 	}
+	if len(levels) > 0 {
+		fields = append(fields, field{Name: "levels", Label: "Second levels", Kind: fieldSelect, Options: []option{
+			{"", "Add the new labels there too"}, {withoutLevels, "Leave them as they are"},
+		}})
+	}
 	return &change{Head: h, Back: tldPath(tld, string(k)), Fields: fields, Plan: func() (p *plan, err error) {
 		class, err := registry.ParseReservedClass(req.value("class"))
 		if err != nil {
@@ -86,6 +97,7 @@ func (k labelKind) load(req *request) (*change, error) {
 		err = req.view(func(tx *store.ReadTx) error {
 			p = k.planLoad(tx, tld, entries, class, req.value("encoding"))
 			p.Notes = append(p.Notes, p.asMessages(notes...)...)
+			reserveInLevels(p, levels, req.value("levels") != withoutLevels)
 			if refused, is := errors.AsType[*registry.Error](labellist.CheckRoom(tld, labelsOf(entries))); is && k == reservedLabels {
 				return invalid(from, upperFirst(refused.Reason)+". Nothing was changed")
 			}
@@ -93,6 +105,38 @@ func (k labelKind) load(req *request) (*change, error) {
 		})
 		return p, err
 	}}, nil
+}
+
+// withoutLevels is the choice that leaves the reserved lists of the second levels as they are.
+const withoutLevels = "without"
+
+// listLevels returns the names of those zones that lie below a TLD.
+func listLevels(zones []*registry.TLD, tld registry.DomainName) (levels []string) {
+	for _, zone := range zones {
+		if zone.Name.IsBelow(tld) {
+			levels = append(levels, string(zone.Name))
+		}
+	}
+	return levels
+}
+
+// reserveInLevels has a plan that loads reserved labels reach the second levels, or say that it does not.
+func reserveInLevels(p *plan, levels []string, isWanted bool) {
+	switch {
+	case len(levels) == 0 || len(p.Commands) == 0:
+	case isWanted:
+		for _, command := range p.Commands {
+			command.GetReservedLoad().WithSecondLevels = true
+		}
+		p.Notes = append(p.Notes, describeReach(levels))
+	default:
+		p.Lines[0] += " --without-second-levels"
+		p.Notes = append(p.Notes, "These second levels do not get the labels: "+strings.Join(levels, ", ")+".")
+	}
+}
+
+func describeReach(levels []string) string {
+	return "These second levels get the new labels too, unless they have them already: " + strings.Join(levels, ", ") + "."
 }
 
 // labelText returns the list of labels that was uploaded or typed, and the name of the form field

@@ -54,6 +54,7 @@ type nodeCollector struct {
 	mail      *mailDescs
 	billing   *billingDescs
 	waits     *prometheus.Desc
+	freezes   freezeDescs
 	surges    *surgeDescs
 	rehearsal *rehearsalDescs
 	work      *raftDescs
@@ -104,6 +105,7 @@ func newNodeCollector(n *node) *nodeCollector {
 		mail:               newMailDescs(desc),
 		billing:            newBillingDescs(desc),
 		waits:              newRegistrarWaitsDesc(desc),
+		freezes:            newFreezeDescs(desc),
 		surges:             newSurgeDescs(desc),
 		rehearsal:          newRehearsalDescs(desc),
 		failed:             desc("metrics_failed", "1 for each part of these metrics that is missing because of an error. The log has the error.", "part"),
@@ -170,6 +172,7 @@ func (c *nodeCollector) Collect(out chan<- prometheus.Metric) {
 	c.collectPart(out, "mail", func(out chan<- prometheus.Metric) { c.mail.collect(out, n) })
 	c.collectPart(out, "billing", func(out chan<- prometheus.Metric) { c.billing.collect(out, n) })
 	c.collectPart(out, "registrar_waits", func(out chan<- prometheus.Metric) { collectRegistrarWaits(out, c.waits, n) })
+	c.collectPart(out, "freezes", func(out chan<- prometheus.Metric) { c.freezes.collect(out, n) })
 	c.collectPart(out, "surges", func(out chan<- prometheus.Metric) { c.surges.collect(out, n) })
 	c.collectPart(out, "rehearsal", func(out chan<- prometheus.Metric) { c.rehearsal.collect(out, n) })
 	c.collectPart(out, "work", func(out chan<- prometheus.Metric) { c.work.collect(out, n) })

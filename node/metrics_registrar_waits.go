@@ -25,7 +25,7 @@ func collectRegistrarWaits(out chan<- prometheus.Metric, desc *prometheus.Desc, 
 			if w.Since.After(latest) {
 				return true
 			}
-			// The note stays for up to a day after the registrar has come back.
+			// The note stays for a while after the registrar has come back.
 			if registrar, found := tx.Registrar(w.Registrar); found && !registrar.MayRenewIn(w.Name.Parent()) {
 				counts[w.Registrar]++
 			}

@@ -28,6 +28,10 @@ type Freeze struct {
 	IsAutomatic bool
 	// IsOutage distinguishes an outage from a PeriodHold, from registry.LevelOutageKeepsDrops on.
 	IsOutage bool
+	// CoversLevels is set if a second level that is made during the freeze is frozen with it.
+	CoversLevels bool
+	// With is the TLD above, if this freeze only follows that TLD's. It is empty for a TLD's own freeze.
+	With registry.DomainName
 }
 
 // metaOpenAt is the time of the last tick at which registrars could act, from registry.LevelOutages on.
@@ -185,6 +189,8 @@ func freezesFields(f *fields, freezes *[]Freeze) {
 		f.time(3, &freeze.Until)
 		f.flag(4, &freeze.IsAutomatic)
 		f.flag(5, &freeze.IsOutage)
+		f.flag(6, &freeze.CoversLevels)
+		text(f, 7, &freeze.With)
 	})
 }
 

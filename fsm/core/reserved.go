@@ -16,23 +16,57 @@ func (r *Context) reservedLoad(c *fsmpb.ReservedLoad) (*fsmpb.Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	class := registry.ReservedClass(c.GetClass())
+	if c.GetWithSecondLevels() {
+		if err := r.reserveInLevels(tld, c.GetLabels(), class); err != nil {
+			return nil, err
+		}
+	}
+	if err := r.reserveLabels(tld, c.GetLabels(), class); err != nil {
+		return nil, err
+	}
+	return OK(), nil
+}
+
+// reserveInLevels is called before a TLD gets labels. Its second levels get those that are new to the TLD. So a level
+// that has freed a label does not get it back when the TLD's list is loaded again.
+func (r *Context) reserveInLevels(tld *registry.TLD, labels []string, class registry.ReservedClass) error {
+	added := slices.DeleteFunc(slices.Clone(labels), func(label string) bool { return r.tx.IsReserved(tld.Name, label) })
+	for _, name := range r.listLevelsInReach(tld.Name) {
+		level, _ := r.tx.TLD(name) // it has just been listed
+		lacking := slices.DeleteFunc(slices.Clone(added), func(label string) bool {
+			return r.tx.IsReserved(name, label) || slices.Contains(level.Policy.ReservedLabels, label)
+		})
+		if len(lacking) == 0 {
+			continue
+		}
+		if err := r.reserveLabels(level, lacking, class); err != nil {
+			return Refuse(registry.CodeParameterPolicy, "tld", string(name),
+				"this second level has no room for the patterns: remove some of its own, or give --without-second-levels")
+		}
+	}
+	return nil
+}
+
+// reserveLabels puts labels on the list of one TLD. It fails only if the TLD would have too many patterns.
+func (r *Context) reserveLabels(tld *registry.TLD, labels []string, class registry.ReservedClass) error {
 	next := *tld
 	next.HasReservedList, next.ReservedPatterns = true, slices.Clone(tld.ReservedPatterns)
-	for _, label := range c.GetLabels() {
-		r.putReserved(&next, label, cmp.Or(registry.ReservedClass(c.GetClass()), r.tx.ReservedClass(tld.Name, label), registry.ClassReserved))
+	for _, label := range labels {
+		r.putReserved(&next, label, cmp.Or(class, r.tx.ReservedClass(tld.Name, label), registry.ClassReserved))
 		if tld.IsFollowing() && !r.isMirroring { // it is the staff's from now on, whatever the source does
 			r.tx.DeleteMirrored(tld.Name, registry.KindReservedName, label+"."+string(tld.Name))
 		}
 	}
 	if len(next.ReservedPatterns) > len(tld.ReservedPatterns) {
 		if err := policy.CheckPatterns(&next); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	if !tld.HasReservedList || !slices.Equal(tld.ReservedPatterns, next.ReservedPatterns) {
 		r.tx.PutTLD(&next)
 	}
-	return OK(), nil
+	return nil
 }
 
 // reservedRemove takes labels and patterns off the list of reserved ones of a TLD.

@@ -76,6 +76,7 @@ func (r *Context) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 	}
 	if !exists {
 		r.takePlace(tld, neighbours)
+		r.followFreezes(tld.Name)
 	} else {
 		r.beginContactCopies(old, tld)
 	}
@@ -373,6 +374,7 @@ func (r *Context) dropTLD(tld *registry.TLD) {
 	}
 	r.tx.RemoveTLD(tld)
 	r.endMirroring(tld)
+	r.endFreezesOfRemoved(tld.Name)
 	r.effects.Published = true // or the name servers would keep the zone until another one changes
 	r.tldChanged(tld, nil)
 	r.tx.EndTask(store.TaskRepublish, string(tld.Name))

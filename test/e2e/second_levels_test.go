@@ -60,7 +60,12 @@ func TestStorySecondLevelsFollowTheirTLD(t *testing.T) {
 	for _, step := range []struct{ line, want string }{
 		{"on --tld org.metropolis", ".org.metropolis is frozen."},
 		{"on --tld metropolis", ".metropolis is frozen. .co.metropolis is frozen."},
-		{"off --tld metropolis", ".metropolis goes on. .co.metropolis goes on. .org.metropolis was frozen before .metropolis, and stays frozen."},
+		{"off --tld co.metropolis", ".co.metropolis goes on."},
+		{"on --tld metropolis", ".metropolis is frozen. .co.metropolis is frozen."},
+		{"on --tld co.metropolis", ".co.metropolis is frozen."},
+		{"off --tld co.metropolis", "The own freeze of .co.metropolis has ended. It stays frozen with .metropolis. To open it now, run this command again."},
+		{"off --tld metropolis", ".metropolis goes on. .co.metropolis goes on. .org.metropolis stays frozen. " +
+			"To open it, run: cadastre freeze off --tld org.metropolis --reason TEXT"},
 		{"on --tld metropolis --without-second-levels", ".metropolis is frozen."},
 		{"on --tld co.metropolis", ".co.metropolis is frozen."},
 		{"off --tld org.metropolis", ".org.metropolis goes on."},

@@ -2,7 +2,6 @@ package objectcmd
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -26,8 +25,10 @@ func NewFreezeCommand(a *cli.App) *cobra.Command {
 		Short: "Freeze or unfreeze changes by registrars",
 		Long: `While a TLD is frozen (or all TLDs, with --all), registrars' changes are answered with 2400 (try
 again later). Expiry, purges and automatic transfers wait too. Queries, poll messages, DNS and staff
-commands still work. The freeze of a TLD, and its end, also cover the second levels. A level that was
-frozen before the TLD stays frozen.`,
+commands still work.
+
+A second level is frozen while its parent is, unless you give --without-second-levels. To open one level
+early, run "freeze off" for that level. A level's own freeze lasts until you end it.`,
 		Example:   "  cadastre freeze on --tld example --reason 'stolen credentials'\n  cadastre freeze off --tld example --reason 'over'",
 		Args:      cobra.ExactArgs(1),
 		ValidArgs: []string{"on", "off"},
@@ -41,42 +42,16 @@ frozen before the TLD stays frozen.`,
 				return &cli.UsageError{Reason: "--reason is missing; the history keeps it"}
 			}
 			freeze := &fsmpb.Freeze{On: args[0] == "on"}
-			what := "Everything"
 			if tld != "" {
 				name, err := cli.ParseName(tld)
 				if err != nil {
 					return err
 				}
 				freeze.Tld = name
-				what = "." + name
 			}
 			command := &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_Freeze{Freeze: freeze}}
-			text := map[bool]string{true: " is frozen.", false: " goes on."}[freeze.GetOn()]
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				var levels []string
-				if !all && !isAlone {
-					list, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
-					if err != nil {
-						return cli.UserError(err)
-					}
-					levels = levelsCoveredBy(a, freeze, list.GetTlds())
-				}
-				result, refusal := client.Commit(ctx, command)
-				if isInEffect := freeze.GetOn() && errors.Is(refusal, registry.CodeStatusProhibits); refusal != nil && !isInEffect {
-					return refusal
-				}
-				levels, err := freezeLevels(ctx, client, levels, freeze.GetOn(), reason)
-				if err != nil {
-					return fmt.Errorf("%s%s But %w", what, text, err)
-				}
-				if refusal != nil && len(levels) == 0 {
-					return refusal
-				}
-				lines := what + text
-				for _, level := range levels {
-					lines += "\n." + level + text
-				}
-				return a.PrintResult(map[string]any{"tld": freeze.GetTld(), "frozen": freeze.GetOn(), "second_levels": levels, "raft_index": result.GetIndex()}, lines)
+				return sendFreeze(ctx, a, client, command, !all && !isAlone)
 			})
 		},
 	}
@@ -89,43 +64,80 @@ frozen before the TLD stays frozen.`,
 	return cmd
 }
 
-// levelsCoveredBy returns the zones below a TLD that its freeze, or the end of it, is to reach.
-func levelsCoveredBy(a *cli.App, freeze *fsmpb.Freeze, zones []*clusterpb.TLD) (levels []string) {
-	var sinceMs int64
-	for _, zone := range zones {
-		if zone.GetName() == freeze.GetTld() {
-			sinceMs = zone.GetFrozenSinceMs()
-		}
+// sendFreeze begins or ends a freeze, and says what that has done to each zone.
+func sendFreeze(ctx context.Context, a *cli.App, client *cli.Client, command *fsmpb.Command, withLevels bool) error {
+	freeze := command.GetFreeze()
+	before, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
+	if err != nil {
+		return cli.UserError(err)
 	}
-	for _, zone := range zones {
-		switch {
-		case !registry.DomainName(zone.GetName()).IsBelow(registry.DomainName(freeze.GetTld())):
-		case !freeze.GetOn() && zone.GetFrozenSinceMs() != 0 && zone.GetFrozenSinceMs() < sinceMs:
-			a.Printf(".%s was frozen before .%s, and stays frozen.\n", zone.GetName(), freeze.GetTld())
-		default:
-			levels = append(levels, zone.GetName())
-		}
+	var result *fsmpb.Result
+	if withLevels && before.GetFeatureLevel() < registry.LevelReachesSecondLevels {
+		result, err = copyFreezeAtLevel12(ctx, client, command, before.GetTlds())
+	} else {
+		freeze.WithSecondLevels = withLevels
+		result, err = client.Commit(ctx, command)
 	}
-	return levels
+	if err != nil {
+		return err
+	}
+	after, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
+	if err != nil {
+		return fmt.Errorf("the command has taken effect, but the zones cannot be listed: %w", cli.UserError(err))
+	}
+	outcome := compareFreezes(freeze, before.GetTlds(), after.GetTlds())
+	return a.PrintResult(map[string]any{
+		"tld": freeze.GetTld(), "frozen": outcome.isFrozen, "second_levels": outcome.changed, "still_frozen": outcome.stillFrozen,
+		"raft_index": result.GetIndex(),
+	}, strings.Join(outcome.lines, "\n"))
 }
 
-// freezeLevels begins or ends the freezes of the levels, and returns those that were not in that state already.
-func freezeLevels(ctx context.Context, client *cli.Client, levels []string, on bool, reason string) ([]string, error) {
-	changed := []string{}
-	var failures []string
-	for _, level := range levels {
-		_, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_Freeze{Freeze: &fsmpb.Freeze{Tld: level, On: on}}})
+// freezeOutcome is what the beginning or the end of a freeze has done.
+type freezeOutcome struct {
+	// isFrozen is about the TLD that the command names.
+	isFrozen bool
+	// changed are the levels that were frozen or opened with it, and stillFrozen the zones that an end has left frozen.
+	changed, stillFrozen []string
+	lines                []string
+}
+
+func isFrozen(zone *clusterpb.TLD) bool {
+	return zone.GetFrozenSinceMs() != 0 || zone.GetFrozenWith() != ""
+}
+
+func compareFreezes(freeze *fsmpb.Freeze, before, after []*clusterpb.TLD) freezeOutcome {
+	out := freezeOutcome{isFrozen: freeze.GetOn(), changed: []string{}, stillFrozen: []string{}}
+	verb := map[bool]string{true: " is frozen.", false: " goes on."}[freeze.GetOn()]
+	tld := registry.DomainName(freeze.GetTld())
+	wasFrozen := map[string]bool{}
+	for _, zone := range before {
+		wasFrozen[zone.GetName()] = isFrozen(zone)
+	}
+	first := "." + string(tld) + verb
+	if tld == "" {
+		first = "Everything" + verb
+	}
+	var others []string
+	for _, zone := range after {
+		name := zone.GetName()
+		isCovered := tld == "" || registry.DomainName(name).IsBelow(tld)
+		staysFrozen := isFrozen(zone) && !freeze.GetOn()
 		switch {
-		case err == nil:
-			changed = append(changed, level)
-		case !errors.Is(err, registry.CodeStatusProhibits):
-			failures = append(failures, fmt.Sprintf("--tld %s (%v)", level, err))
+		case name == string(tld) && staysFrozen:
+			out.isFrozen = true
+			out.stillFrozen = append(out.stillFrozen, name)
+			first = fmt.Sprintf("The own freeze of .%s has ended. It stays frozen with .%s. To open it now, run this command again.", name, zone.GetFrozenWith())
+		case !isCovered:
+		case staysFrozen:
+			out.stillFrozen = append(out.stillFrozen, name)
+			others = append(others, fmt.Sprintf(".%s stays frozen. To open it, run: cadastre freeze off --tld %[1]s --reason TEXT", name))
+		case isFrozen(zone) != wasFrozen[name]:
+			out.changed = append(out.changed, name)
+			others = append(others, "."+name+verb)
 		}
 	}
-	if len(failures) > 0 {
-		return nil, fmt.Errorf("you must repeat the command with %s", strings.Join(failures, " and with "))
-	}
-	return changed, nil
+	out.lines = append([]string{first}, others...)
+	return out
 }
 
 // NewNoteCommand returns the command "note".

@@ -167,7 +167,7 @@ func newRemoveLabelsCommand(a *cli.App, flags *cli.ConnFlags, reserved bool) *co
 	cmd := &cobra.Command{
 		Use:     "remove LABEL... --tld TLD",
 		Short:   "Remove labels from the list",
-		Long:    "Takes labels off the list of the TLD. One that is not on it is an error, and nothing of its batch of up to 500 is done then.",
+		Long:    "Takes labels off the list of the TLD, and not off those of its second levels. One that is not on it is an error, and nothing of its batch of up to 500 is done then.",
 		Example: fmt.Sprintf("  cadastre %s remove gold silver --tld example", name),
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

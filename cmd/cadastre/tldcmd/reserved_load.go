@@ -22,6 +22,7 @@ import (
 type reservedLoading struct {
 	tlds                             []string
 	file, fromTLD, className, reason string
+	withoutSecondLevels              bool
 }
 
 // reservedLabels are labels of one class. Class 0 leaves a listed label in the class that it has.
@@ -38,13 +39,17 @@ func newReservedLoadCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Long: `Reads a label from each line, or from the column "label" of a table; empty lines and those that begin
 with # are left out. A whole name under the first TLD, capitals, and letters of any script stand for the
 label that is meant. All of it is checked before any is sent; then batches of up to 500 are applied one
-after another. Names that are registered stay so. Repeat --tld for each level that is to have the labels.
+after another. Names that are registered stay so.
+
+Labels that are new to a TLD are added to its second levels too, unless you give --without-second-levels.
+A level keeps the class of a label that it has. To give a level labels that its parent has already, name
+the level with --tld.
 
 A line may also be a pattern on the ASCII form of a label, in which ? stands for one character and *
 for any number: ?? or bank* or *casino*. A TLD may have ` + strconv.Itoa(policy.MaxPatterns) + ` patterns.
 
 Without --class, new labels become reserved, and labels that are on the list keep their class.`,
-		Example: "  cadastre reserved load -f reserved.txt --tld example --tld co.example\n" +
+		Example: "  cadastre reserved load -f reserved.txt --tld example\n" +
 			"  cadastre reserved load -f offensive.txt --tld example --class blocked\n  cadastre reserved load --from-tld example --tld co.example",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -66,10 +71,11 @@ Without --class, new labels become reserved, and labels that are on the list kee
 						return err
 					}
 				}
-				if err := how.printOtherLevels(ctx, a, client); err != nil {
-					return err
+				zones, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
+				if err != nil {
+					return cli.UserError(err)
 				}
-				return how.load(cmd.Context(), a, client, lists)
+				return how.load(cmd.Context(), a, client, lists, zones)
 			})
 		},
 	}
@@ -79,6 +85,7 @@ Without --class, new labels become reserved, and labels that are on the list kee
 	f.StringVar(&how.fromTLD, "from-tld", "", "copy the loaded list of this TLD, with its classes, instead of -f")
 	f.StringVar(&how.reason, "reason", "", "reason, recorded in the log")
 	f.StringVar(&how.className, "class", "", "reserved, which an allocation token opens, or blocked, which none does")
+	f.BoolVar(&how.withoutSecondLevels, "without-second-levels", false, "do not add the new labels to the second levels of the TLD")
 	a.AddEncodingFlag(f)
 	cmd.MarkFlagsMutuallyExclusive("from-tld", "file")
 	cmd.MarkFlagsMutuallyExclusive("from-tld", "class")
@@ -128,25 +135,35 @@ func (how *reservedLoading) readFile(a *cli.App) ([]reservedLabels, error) {
 	return []reservedLabels{{class: class, labels: labels}}, err
 }
 
-// printOtherLevels names the second levels of the TLDs that do not get the labels.
-func (how *reservedLoading) printOtherLevels(ctx context.Context, a *cli.App, client *cli.Client) error {
-	list, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
-	if err != nil {
-		return cli.UserError(err)
-	}
-	for _, zone := range list.GetTlds() {
-		parent := registry.DomainName(zone.GetName()).Parent()
-		if slices.Contains(how.tlds, string(parent)) && !slices.Contains(how.tlds, zone.GetName()) {
-			a.Printf("%s does not get these labels. To reserve them there too, repeat the command with --tld %[1]s.\n", zone.GetName())
+// listOtherLevels returns the zones below the TLDs that the command does not name.
+func (how *reservedLoading) listOtherLevels(zones *clusterpb.ListTLDsResponse) (levels []string) {
+	for _, zone := range zones.GetTlds() {
+		isAbove := func(tld string) bool { return registry.DomainName(zone.GetName()).IsBelow(registry.DomainName(tld)) }
+		if slices.ContainsFunc(how.tlds, isAbove) && !slices.Contains(how.tlds, zone.GetName()) {
+			levels = append(levels, zone.GetName())
 		}
 	}
-	return nil
+	return levels
 }
 
-func (how *reservedLoading) load(ctx context.Context, a *cli.App, client *cli.Client, lists []reservedLabels) error {
+func (how *reservedLoading) load(
+	ctx context.Context, a *cli.App, client *cli.Client, lists []reservedLabels, zones *clusterpb.ListTLDsResponse,
+) error {
+	levels := how.listOtherLevels(zones)
+	reachesLevels := len(levels) > 0 && !how.withoutSecondLevels && zones.GetFeatureLevel() >= registry.LevelReachesSecondLevels
+	reached := []string{}
+	for _, level := range levels {
+		if reachesLevels {
+			reached = append(reached, level)
+			a.Printf("%s gets the labels that are new to its parent. To free one there, run: cadastre reserved remove LABEL --tld %[1]s\n", level)
+		} else {
+			a.Printf("%s does not get these labels. To reserve them there too, repeat the command with --tld %[1]s.\n", level)
+		}
+	}
 	var waiting cli.PendingProposals
 	for _, tld := range how.tlds {
-		if err := loadReserved(ctx, client, tld, lists, how.reason, &waiting); err != nil {
+		to := reservedTarget{tld: tld, withSecondLevels: reachesLevels}
+		if err := loadReserved(ctx, client, to, lists, how.reason, &waiting); err != nil {
 			return fmt.Errorf(".%s: %w", tld, err)
 		}
 	}
@@ -154,8 +171,14 @@ func (how *reservedLoading) load(ctx context.Context, a *cli.App, client *cli.Cl
 		return err
 	}
 	count := len(allLabels(lists))
-	return a.PrintResult(map[string]any{"tld": how.tlds[0], "tlds": how.tlds, "labels": count},
+	return a.PrintResult(map[string]any{"tld": how.tlds[0], "tlds": how.tlds, "second_levels": reached, "labels": count},
 		fmt.Sprintf("%d labels %s under .%s.", count, cmp.Or(how.className, "reserved"), strings.Join(how.tlds, ", .")))
+}
+
+// reservedTarget says which lists get labels.
+type reservedTarget struct {
+	tld              string
+	withSecondLevels bool
 }
 
 func allLabels(lists []reservedLabels) (labels []string) {
@@ -166,10 +189,10 @@ func allLabels(lists []reservedLabels) (labels []string) {
 }
 
 // loadReserved adds labels to the list of a TLD, as commitBatches does.
-func loadReserved(ctx context.Context, client *cli.Client, tld string, lists []reservedLabels, reason string, waiting *cli.PendingProposals) error {
+func loadReserved(ctx context.Context, client *cli.Client, to reservedTarget, lists []reservedLabels, reason string, waiting *cli.PendingProposals) error {
 	for _, list := range lists {
-		err := commitBatches(ctx, client, len(list.labels), reason, waiting, func(from, to int) *fsmpb.Command {
-			load := &fsmpb.ReservedLoad{Tld: tld, Labels: list.labels[from:to], Class: uint32(list.class)}
+		err := commitBatches(ctx, client, len(list.labels), reason, waiting, func(first, end int) *fsmpb.Command {
+			load := &fsmpb.ReservedLoad{Tld: to.tld, Labels: list.labels[first:end], Class: uint32(list.class), WithSecondLevels: to.withSecondLevels}
 			return &fsmpb.Command{Body: &fsmpb.Command_ReservedLoad{ReservedLoad: load}}
 		})
 		if err != nil {

@@ -138,7 +138,7 @@ func createLevel(ctx context.Context, a *cli.App, client *cli.Client, tld *regis
 		return nil, err
 	}
 	var waiting cli.PendingProposals
-	err = loadReserved(ctx, client, string(tld.Name), reserved, reason, &waiting)
+	err = loadReserved(ctx, client, reservedTarget{tld: string(tld.Name)}, reserved, reason, &waiting)
 	if err != nil {
 		return nil, fmt.Errorf("%s was created, but lacks reserved names: %w; it needs: %s", tld.Name, err, strings.Join(steps, "; "))
 	}
