@@ -23,3 +23,12 @@ func (s *Service) HeldPeriods(ctx context.Context, req *clusterpb.HeldPeriodsReq
 		return err
 	})
 }
+
+// LostTime lists the registrars and the names that a restore holds because of the time that it has dropped.
+func (s *Service) LostTime(ctx context.Context, req *clusterpb.LostTimeRequest) (*clusterpb.LostTimeResponse, error) {
+	out := &clusterpb.LostTimeResponse{}
+	return out, s.ReadNewest(ctx, func(tx *store.ReadTx) (err error) {
+		out.Json, err = json.Marshal(holds.ReadLostTime(tx, registry.RegistrarID(req.GetRegistrar())))
+		return err
+	})
+}

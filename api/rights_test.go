@@ -170,6 +170,8 @@ func rightsOfOutbox() []right {
 		{"GET /v1/mail/notices", "", "mail list", ""},
 		{"GET /v1/work", "", "status", ""},
 		{"GET /v1/periods", "", "periods status", "/periods"},
+		{"GET /v1/lost-time", "", "lost list", "/lost-sales"},
+		{"POST /v1/lost-time/release", `{"name": "none.example", "reason": "test"}`, "lost release none.example --reason test", ""},
 		{"POST /v1/periods/resume", `{"reason": "test"}`, "periods resume --reason test", ""},
 		{"GET /v1/registrars/registrar-a/mail", "", "mail show registrar:registrar-a", ""},
 		{"PATCH /v1/registrars/registrar-a/mail", `{"language": "de"}`, "mail set registrar:registrar-a --language de", ""},

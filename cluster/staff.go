@@ -90,8 +90,11 @@ func (s *Server) requireWithin(ctx context.Context, method string, request any) 
 	row := calls.Of(method)
 	return s.store.View(func(tx *store.ReadTx) error {
 		if caller.Registrar != "" && !row.IsProbe {
-			if registrar, found := tx.Registrar(caller.Registrar); !found || registrar.State == registry.RegistrarDisabled {
+			switch registrar, found := tx.Registrar(caller.Registrar); {
+			case !found || registrar.State == registry.RegistrarDisabled:
 				return Refuse(registry.CodeAuthorization, "registrar", string(caller.Registrar), "the registrar is disabled")
+			case registrar.IsAccessHeld():
+				return Refuse(registry.CodeAuthorization, "registrar", string(caller.Registrar), registry.AccessHeldText)
 			}
 		}
 		return row.RequireWithin(tx, caller, request)

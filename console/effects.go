@@ -169,6 +169,10 @@ func commandWarnings(tx *store.ReadTx, v *visible.View, body proto.Message) []st
 		if d, found := tx.Domain(registry.DomainName(c.GetName())); found && (c.GetNow() || isFreedByDeletion(tx, d)) {
 			return []string{plans.FinalDeletionText([]string{c.GetName()})}
 		}
+	case *fsmpb.DomainCreate:
+		if core.IsLostSale(tx, registry.DomainName(c.GetName())) {
+			return []string{"This name was sold in the time that a restore has dropped. Approve the order only if it is that customer's."}
+		}
 	case *fsmpb.PersonSet:
 		return personWarnings(v, c)
 	case *fsmpb.PersonRemove:
@@ -262,7 +266,11 @@ func effectsOfRenewal(tz timeZone, tx *store.ReadTx, d *registry.Domain, c *fsmp
 		term.Problem = "The TLD has no period of " + counted(c.GetPeriodYears(), "year", "years")
 		return []difference{term}
 	}
-	term.After = tz.day(policy.AddYears(d.ExpiresAt, years))
+	until := policy.AddYears(d.ExpiresAt, years)
+	term.After = tz.day(until)
+	if !until.After(tx.Now()) {
+		term.After += ", so it is still expired and needs more years"
+	}
 	price := difference{Subject: "Charge to " + sponsorName(tx, d.Sponsor), After: "Nothing"}
 	if !c.GetFree() {
 		price.After = policy.Price(tx, tld, policy.Renewal(d, years, tx.Now())).Amount.FormatWithCurrency(tld.Policy.Currency)

@@ -18,6 +18,10 @@ func periodRoutes() []route {
 		{Path: "/restore", Access: access{Staff: registry.ViewerRole}, List: listHolds},
 		{Path: "/periods", Access: viewers, List: listHeldNames},
 		{Path: "/periods/resume", Access: calls.AccessToSend(&fsmpb.PeriodsResume{}), Change: resumePeriods},
+		{Path: heldRegistrarsPath, Access: access{Staff: registry.ViewerRole}, List: listHeldRegistrars},
+		{Path: heldRegistrarsPath + "/admit", Access: calls.AccessToSend(&fsmpb.LostTimeRelease{}), Change: admitRegistrar},
+		{Path: lostSalesPath, Access: viewers, List: listLostSales},
+		{Path: lostSalesPath + "/release", Access: calls.AccessToSend(&fsmpb.LostTimeRelease{}), Change: releaseLostSales},
 	}
 }
 
@@ -52,6 +56,7 @@ func listHolds(req *request) (*list, error) {
 	}
 	pages := map[string]string{
 		holds.Tokens: "/api-tokens/resume", holds.Outbox: "/outbox/resume", holds.Periods: "/periods", holds.Billing: "/billing",
+		holds.Registrars: heldRegistrarsPath, holds.Sales: lostSalesPath,
 	}
 	return l, req.view(func(tx *store.ReadTx) error {
 		for _, h := range holds.InForce(tx) {
@@ -80,6 +85,9 @@ func listHeldNames(req *request) (*list, error) {
 		l.Head.Subtitle, l.Head.IsMessage = periods.Summary(), true
 		if periods.Held {
 			l.Head.Actions = []link{{Text: "End or extend the hold", URL: "/periods/resume"}}
+		}
+		if tx.HasLostSales() {
+			l.Head.Actions = append(l.Head.Actions, link{Text: "Lost sales", URL: lostSalesPath})
 		}
 		for _, n := range periods.Names {
 			due, _ := time.Parse(time.RFC3339, n.DueAt) // cannot fail, since ReadPeriods formatted the time

@@ -74,8 +74,8 @@ func (f *forecast) addDomain(d *registry.Domain) {
 	if !d.PausedAt.IsZero() && (d.Phase != registry.PhaseNone || core.ExpiryOf(f.tx, tld, d).Action != core.ExpiryRenews) {
 		return // nothing ends while the lock lasts
 	}
-	if d.Phase == registry.PhaseRedemption && f.tx.AwaitsRegistrar(d) {
-		return // its redemption period does not end meanwhile
+	if d.Phase != registry.PhaseNone && f.tx.AwaitsRegistrar(d) {
+		return // neither its redemption period nor the time for its report ends meanwhile
 	}
 	if slices.ContainsFunc(namestate.Of(f.tx, d), func(s namestate.State) bool { return s.IsLate }) {
 		return // the name waits from day to day, so no date is known

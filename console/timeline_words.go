@@ -187,6 +187,12 @@ func extensionText(tz timeZone, old, r *record) string {
 	switch a, b := old.Domain, r.Domain; {
 	case a == nil || a.Phase != b.Phase:
 		return ""
+	case b.WaitsForRegistrar && !a.WaitsForRegistrar:
+		return "Its time was over, and it was kept because its registrar could not act"
+	case a.WaitsForRegistrar && !b.WaitsForRegistrar:
+		return "It no longer waited for its registrar"
+	case b.Phase == registry.PhasePendingRestore && b.PhaseEndsAt.After(a.PhaseEndsAt):
+		return "The time for the restore report was extended until " + tz.day(b.PhaseEndsAt)
 	case b.Phase == registry.PhaseRedemption && b.PhaseEndsAt.After(a.PhaseEndsAt):
 		return "The time for a restore was extended until " + tz.day(b.PhaseEndsAt)
 	case !a.ExpiryGraceEndsAt.IsZero() && b.ExpiryGraceEndsAt.After(a.ExpiryGraceEndsAt):

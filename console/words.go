@@ -60,7 +60,7 @@ var commandPages = [][2]string{
 	{"billing details", "Registrars"}, {"billing reverse", "Ledger"}, {"billing resume", "Billing"}, {"billing status", "Billing"},
 	{"case", "Cases"}, {"cluster members", "Cluster"}, {"contact erase", "Erasure"}, {"contact", "Contacts"}, {"disclosure", "Data requests"},
 	{"domain", "Domains"}, {"history", "Audit log"}, {"launch", "Launch"}, {"mail list", "Mail"}, {"maintenance", "Maintenance"},
-	{"outbox resume", "Webhooks"}, {"periods", "After a restore"}, {"person", "People"}, {"plan", "Plans, undo"}, {"portal list", "Applications"},
+	{"outbox resume", "Webhooks"}, {"periods", "After a restore"}, {"lost", "After a restore"}, {"person", "People"}, {"plan", "Plans, undo"}, {"portal list", "Applications"},
 	{"premium", "TLDs"}, {"registrar", "Registrars"}, {"secret", "Secrets"}, {"status", "Cluster"}, {"tld list", "TLDs"}, {"tld show", "TLDs"},
 	{"surge list", "Surges of changes"}, {"token", "Allocation tokens"}, {"webhook", "Webhooks"},
 }

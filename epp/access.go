@@ -59,6 +59,8 @@ func (s *session) denial(registrar *registry.Registrar) string {
 		return "the registrar is not activated yet and may use only its test registry"
 	case s.person != nil && (s.person.Staff != "" || s.person.Contact != "") && !registrar.House:
 		return "only the house registrar takes orders from staff and registrants"
+	case registrar.IsAccessHeld() && (s.person == nil || (s.person.Staff == "" && s.person.Contact == "")):
+		return registry.AccessHeldText
 	case s.person != nil: // certificates and networks are those of its software
 		return ""
 	case s.certRegistrar != string(registrar.ID):

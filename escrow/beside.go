@@ -78,6 +78,9 @@ func (c *content) countBeside() {
 	c.notHeld.count("freeze of the TLD", slices.ContainsFunc(c.tx.Freezes(), func(f store.Freeze) bool {
 		return !f.IsAutomatic && (f.TLD == "" || f.TLD == c.tld.Name) && c.hasHappened(f.From) && !c.hasHappened(f.Until)
 	}))
+	for _, sale := range c.tx.LostSales() {
+		c.notHeld.count("names that are kept after a restore", sale.Name.Parent() == c.tld.Name)
+	}
 	c.countAccounts()
 }
 

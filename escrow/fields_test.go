@@ -16,16 +16,19 @@ import (
 // reason why a rebuilt registry does not miss it.
 func fieldsLeftOut() map[string]string {
 	return map[string]string{
-		"Domain.PhaseEndsAt":         "it is written as the end of a grace period",
-		"Domain.OwnUnderCase":        "those statuses are written with the others",
-		"Domain.ExpiryWaits":         "the import sees from the dates that the term has ended",
-		"Domain.WeekGivenFor":        "the week itself is written; without the mark, one more failed transfer may leave one",
-		"Domain.PeriodsAsOf":         "it dates the freezes of the old registry",
-		"Domain.EndedUngranted":      "the name is written as pendingDelete, and is purged",
-		"Domain.AutomaticDSAt":       "it only shortens a TTL for two days, as docs/reference/delegations.md says",
-		"Registrar.AwaitsActivation": "every imported registrar has to be activated",
-		"Registrar.PassedTests":      "staff activate imported registrars without tests",
-		"Registrar.PinsCertificates": "staff set the credentials again, which are counted",
+		"Domain.PhaseEndsAt":          "it is written as the end of a grace period",
+		"Domain.OwnUnderCase":         "those statuses are written with the others",
+		"Domain.ExpiryWaits":          "the import sees from the dates that the term has ended",
+		"Domain.WaitsForRegistrar":    "the import sees from the dates that the deadline has passed",
+		"Domain.IsDeletedByStaff":     "without the mark, the name only stays deleted for longer if its registrar cannot act",
+		"Domain.WeekGivenFor":         "the week itself is written; without the mark, one more failed transfer may leave one",
+		"Domain.PeriodsAsOf":          "it dates the freezes of the old registry",
+		"Domain.EndedUngranted":       "the name is written as pendingDelete, and is purged",
+		"Domain.AutomaticDSAt":        "it only shortens a TTL for two days, as docs/reference/delegations.md says",
+		"Registrar.AwaitsActivation":  "every imported registrar has to be activated",
+		"Registrar.LostAccessChanges": "every imported registrar is shut out until it is activated",
+		"Registrar.PassedTests":       "staff activate imported registrars without tests",
+		"Registrar.PinsCertificates":  "staff set the credentials again, which are counted",
 
 		"Registrar.IssuedCertificates": "it only dates certificates of the old registry's CA, which are counted",
 	}

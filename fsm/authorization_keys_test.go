@@ -50,6 +50,8 @@ func keyAttempts() []attempt {
 		{"zone_keys_adopt", "a zone", rightOffline, `{"tld": "example"}`},
 		{"numbers_raise", "the ledger", rightOffline, `{"floor": 1000}`},
 		{"periods_resume", "the cluster", rightOperator, `{}`},
+		{"lost_time_hold", "a name", rightOffline, `{"sales": [{"name": "lost.example", "registrar": "sponsor"}]}`},
+		{"lost_time_release", "a kept name", rightOperator, `{"name": "lost.example"}`},
 		{"zone_ds_gone", "a zone", rightOperator, `{"tld": "example"}`},
 		{"zone_key_retire", "the key that the zone rests on", rightOperator, `{"tld": "example", "id": "` + activeKey + `"}`},
 	}

@@ -206,6 +206,10 @@ func (w *world) prepareFor(a *attempt) bool {
 		w.apply(asOffline(w.command("operator", "tick", `{}`))) // refused, but the time of its entry counts
 		return true
 	}
+	if a.verb == "lost_time_release" {
+		w.apply(asOffline(w.command("operator", "lost_time_hold", `{"sales": [{"name": "lost.example", "registrar": "sponsor"}]}`)))
+		return true
+	}
 	if a.verb != "billing_resume" && a.verb != "periods_resume" {
 		return w.preparePlans(a)
 	}

@@ -57,7 +57,7 @@ func TestExpiredNameWaitsForItsRegistrar(t *testing.T) {
 			want(s, "is in the DNS", s.domain("kept.example").IsDelegated(), true)
 			want(s, "waits since the last day", s.waitOfKept().Since.Equal(lastDay), true)
 			s.do(activateA)
-			s.wait(23 * time.Hour)
+			s.tickAll()
 			want(s, "is told", s.toldLastDay("reg-a", "kept.example").Equal(s.now.Add(days(7))), true)
 			want(s, "still waits", s.waitOfKept().Name, "")
 			s.wantDeletionAt("kept.example", s.now.Add(days(7)))
@@ -107,16 +107,11 @@ func TestRedemptionWaitsForTheRegistrar(t *testing.T) {
 			})
 			s.do("%s", end)
 			s.tickAll()
-			lastDay := s.now.Add(days(7))
-			if way == "return" { // the next daily look finds that
-				lastDay = lastDay.Add(days(1))
-			}
-			s.wantPurgeOfKeptAt(lastDay)
+			s.wantPurgeOfKeptAt(s.now.Add(days(7)))
 		})
 	}
 }
 
-// Each daily look adds a version, and the deletion has to be found behind them.
 func TestDeletionIsRememberedAfterYearsOfWaiting(t *testing.T) {
 	s, lastDay := newLapsingScenario(t)
 	s.wait(days(11))
@@ -126,6 +121,81 @@ func TestDeletionIsRememberedAfterYearsOfWaiting(t *testing.T) {
 		kept, _ := tx.Domain("kept.example")
 		want(s, "knows the day that it missed", core.MissedDeadline(tx, kept).Equal(lastDay), true)
 	})
+}
+
+func (s scenario) countVersions(name string) (count int) {
+	roid := s.domain(name).ROID
+	s.view(func(tx *store.ReadTx) {
+		tx.History(roid, func(*store.Version) bool {
+			count++
+			return true
+		})
+	})
+	return count
+}
+
+func TestWaitingNameGetsNoVersions(t *testing.T) {
+	s, _ := newLapsingScenario(t)
+	s.do(suspendA)
+	s.wait(days(11))
+	versions := s.countVersions("kept.example")
+	s.wait(days(150))
+	s.do(`operator! registrar_update {"id": "reg-a", "name": "Still suspended"}`)
+	s.setPolicy(lapsingPolicy)
+	s.wait(days(150))
+	want(s, "versions", s.countVersions("kept.example"), versions)
+}
+
+func TestNewRegistrarOfAWaitingNameGetsAWeek(t *testing.T) {
+	s, _ := newLapsingScenario(t)
+	s.do(suspendA)
+	s.wait(days(11))
+	s.do(`operator! domain_server_transfer {"name": "kept.example", "to": "reg-b"}`)
+	s.wantDeletionAt("kept.example", s.now.Add(days(7)))
+}
+
+func TestTimeForARestoreReportWaits(t *testing.T) {
+	s := newScenario(t, lapsingPolicy)
+	s.register("kept.example")
+	s.wait(days(10))
+	s.do(`reg-a domain_delete {"name": "kept.example"}`)
+	s.do(`reg-a domain_restore_request {"name": "kept.example"}`)
+	s.do(suspendA)
+	s.wait(days(40))
+	s.do(activateA)
+	s.tickAll()
+	s.wait(days(7) - time.Second)
+	want(s, "phase within the week", s.domain("kept.example").Phase, registry.PhasePendingRestore)
+	s.wait(time.Second)
+	want(s, "phase after the week", s.domain("kept.example").Phase, registry.PhaseRedemption)
+}
+
+func TestNameThatStaffDeleteDoesNotWait(t *testing.T) {
+	s, _ := newLapsingScenario(t)
+	s.do(suspendA)
+	s.wait(days(11))
+	s.do(`operator! domain_server_delete {"name": "kept.example"}`)
+	s.do(`operator! domain_server_restore {"name": "kept.example"}`)
+	want(s, "is marked after a restore", s.domain("kept.example").IsDeletedByStaff, false)
+	s.do(`operator! domain_server_delete {"name": "kept.example"}`)
+	s.wantPurgeOfKeptAt(s.now.Add(days(30)))
+}
+
+func TestRenewalThatLeavesANameExpiredSaysSo(t *testing.T) {
+	s, _ := newLapsingScenario(t)
+	s.do(suspendA)
+	s.wait(days(500))
+	s.do(activateA)
+	s.wait(days(6))
+	renew := func() {
+		s.do(`reg-a domain_renew {"name": "kept.example", "current_expiry_date": %q}`, s.domain("kept.example").ExpiresAt.Format(time.DateOnly))
+	}
+	renew()
+	want(s, "is told", s.toldLastDay("reg-a", "kept.example").Equal(s.now.Add(days(7))), true)
+	s.wait(days(6))
+	renew()
+	s.wait(days(30))
+	want(s, "phase after the second year", s.domain("kept.example").Phase, registry.PhaseNone)
 }
 
 // A create purges a name whose time is over without waiting for the tick.

@@ -23,6 +23,8 @@ func (t *takeover) registryTime() (at time.Time, err error) {
 func (t *takeover) reportHolds(report *RecoveryReport) error {
 	return t.store.View(func(tx *store.ReadTx) error {
 		report.Periods = holds.ReadPeriods(tx, "")
+		report.LostTime = holds.ReadLostTime(tx, "")
+		report.SalesUnknown = t.terms.lost.fault
 		_, report.HoldsLogins = tx.LoginHold()
 		for _, p := range tx.People() {
 			if p.Registrar == "" && p.Name != registry.Others && p.Has(registry.KeeperRole) && len(p.TLDs) == 0 {

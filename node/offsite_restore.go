@@ -12,6 +12,7 @@ import (
 
 	"cadastre/backup/offsite"
 	"cadastre/fsm/fsmpb"
+	"cadastre/store"
 	"cadastre/zone/keystore"
 )
 
@@ -47,7 +48,12 @@ func RestoreCopy(ctx context.Context, cfg *Config, plan *offsite.Plan, log io.Wr
 	if err != nil {
 		return nil, fmt.Errorf("fetch the copy: %w", err)
 	}
-	terms := restoreTerms{loginsFrom: cmp.Or(plan.LoginsFrom, time.Now()), dropsSales: plan.GoesBack, commands: commands}
+	terms := restoreTerms{loginsFrom: cmp.Or(plan.LoginsFrom, time.Now()), commands: commands}
+	if plan.GoesBack {
+		terms.readLostTime = func(ctx context.Context, restored *store.Store) (lostTime, error) {
+			return readLostTime(ctx, plan, dir, restored, store.SizesFor(cfg.memoryBytes()/2))
+		}
+	}
 	if _, report, err = restore(ctx, cfg, fetched, "", log, terms); err != nil {
 		return nil, err
 	}

@@ -35,7 +35,7 @@ func (t *takeover) raiseNumbers(ctx context.Context, lostFrom time.Time) error {
 		return err
 	}
 	raise := &fsmpb.NumbersRaise{Floor: max(numberFloor(time.Now()), numberFloor(stamped))} // this machine's clock may be behind
-	raise.Periods = &fsmpb.PeriodsHold{FromMs: lostFrom.UnixMilli(), Hours: core.RestoreHoldHours, ReviewsRegistrations: t.terms.dropsSales}
+	raise.Periods = &fsmpb.PeriodsHold{FromMs: lostFrom.UnixMilli(), Hours: core.RestoreHoldHours, ReviewsRegistrations: t.terms.lost.fault != nil}
 	if from := t.terms.loginsFrom; !from.IsZero() {
 		raise.LoginsFromMs = from.Truncate(time.Second).UnixMilli() // certificates are dated in whole seconds
 	}

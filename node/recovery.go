@@ -38,6 +38,10 @@ type RecoveryReport struct {
 	ErasureLists     []string
 	// Periods says until when periods stand still, and which names that protects.
 	Periods *holds.HeldPeriods
+	// LostTime has the registrars that are shut out and the names that are kept. SalesUnknown says why a restore
+	// that goes back could not list all lost sales.
+	LostTime     *holds.LostTime
+	SalesUnknown error
 	// HoldsLogins is set if earlier logins of staff are refused. Administrators are the listed staff
 	// who can end that.
 	HoldsLogins    bool

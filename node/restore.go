@@ -14,6 +14,7 @@ import (
 	"cadastre/backup"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/durable"
+	"cadastre/store"
 )
 
 // restoringDirName is the directory in the data directory in which a restored node is made. What an
@@ -37,8 +38,9 @@ func Restore(ctx context.Context, cfg *Config, from, erasureList string, log io.
 type restoreTerms struct {
 	// loginsFrom is the time before which logins of staff are held.
 	loginsFrom time.Time
-	// dropsSales sends registrations to manual review while periods are held.
-	dropsSales bool
+	// readLostTime is set if the restore goes back on purpose. It is called with the restored state, and lost is its result.
+	readLostTime func(context.Context, *store.Store) (lostTime, error)
+	lost         lostTime
 	// commands are applied after those of the restore.
 	commands []*fsmpb.Command
 }
@@ -91,7 +93,12 @@ func (n *node) restoreAlone(ctx context.Context, cfg *Config) (report *RecoveryR
 	if n.store, err = openStore(n.cfg); err != nil {
 		return nil, err
 	}
-	report, err = n.becomeSoleMember(ctx, restoreReason, cfg)
+	if terms := &n.restoreTerms; terms.readLostTime != nil {
+		terms.lost, err = terms.readLostTime(ctx, n.store)
+	}
+	if err == nil {
+		report, err = n.becomeSoleMember(ctx, restoreReason, cfg)
+	}
 	return report, errors.Join(err, n.store.Close())
 }
 

@@ -70,6 +70,9 @@ func (t *takeover) run(ctx context.Context) (report *RecoveryReport, err error) 
 	if err := t.raiseNumbers(ctx, lostFrom); err != nil {
 		return nil, err
 	}
+	if err := t.holdLostTime(ctx); err != nil {
+		return nil, err
+	}
 	if err := t.jumpSerials(ctx, jumps); err != nil {
 		return nil, err
 	}

@@ -148,6 +148,8 @@ func (s *Server) pinnedRegistrar(tx *store.ReadTx, r *http.Request) (registry.Re
 		return "", fail(http.StatusForbidden, rule+"the one that you showed is not pinned")
 	case registrar.State == registry.RegistrarDisabled:
 		return "", fail(http.StatusForbidden, "the registrar is disabled")
+	case registrar.IsAccessHeld():
+		return "", fail(http.StatusForbidden, registry.AccessHeldText)
 	case registrar.State == registry.RegistrarTesting:
 		return "", fail(http.StatusForbidden, "the registrar is not activated yet and may use only its test registry")
 	case !registrar.Admits(addrOf(r.RemoteAddr)):

@@ -124,7 +124,7 @@ func (s *Server) certificateAudience(tx *store.ReadTx, r *http.Request) (to disc
 	id, fingerprint := s.cfg.Identify(*r.TLS)
 	if id != "" {
 		registrar, found := tx.Registrar(registry.RegistrarID(id))
-		if found && registrar.State != registry.RegistrarDisabled && registrar.State != registry.RegistrarTesting && registrar.HasCertificate(fingerprint) && registrar.Admits(addrOf(r.RemoteAddr)) {
+		if found && !registrar.IsShutOut() && registrar.State != registry.RegistrarTesting && registrar.HasCertificate(fingerprint) && registrar.Admits(addrOf(r.RemoteAddr)) {
 			return disclose.Audience{Registrar: registrar.ID}, ""
 		}
 	}

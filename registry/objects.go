@@ -152,6 +152,12 @@ type Domain struct {
 	// ExpiryWaits says that the term, or the grace after it, ended while a transfer was pending
 	// or a case locked the domain. The end of that decides what becomes of the domain.
 	ExpiryWaits bool
+	// WaitsForRegistrar is set while the time to renew, restore or report is over, and the name is kept because
+	// its registrar cannot act. That deadline is then not due.
+	WaitsForRegistrar bool
+	// IsDeletedByStaff is set while a name that staff have deleted is not restored. Its redemption period does not
+	// wait for its registrar.
+	IsDeletedByStaff bool
 	// WeekGivenFor is the expiry of the term in which a transfer has failed after the policy's last day, and
 	// has left a week to renew. A sponsor gets that once in a term.
 	WeekGivenFor time.Time
@@ -392,6 +398,9 @@ type Registrar struct {
 	State  RegistrarState
 	// AwaitsActivation says that it is disabled only because an import made it: the transfers that it had asked for go through.
 	AwaitsActivation bool
+	// LostAccessChanges lists what has changed about its access in a time that a restore has dropped. While there
+	// are any, it is shut out.
+	LostAccessChanges []AccessChange
 	// PasswordHash is an argon2id hash in PHC string format.
 	PasswordHash string
 	// CertificateSHA256 holds the fingerprints of the client certificates it may use.
@@ -571,7 +580,8 @@ const (
 // approval of a pending transfer, its expiry or the end of the grace after that. It is zero while
 // a lock keeps all of that from happening.
 func (d *Domain) NextDueAt() time.Time {
-	if !d.PausedAt.IsZero() && (d.Phase != PhaseNone || d.ExpiryWaits || !d.ExpiryGraceEndsAt.IsZero()) {
+	isPaused := !d.PausedAt.IsZero() && (d.Phase != PhaseNone || d.ExpiryWaits || !d.ExpiryGraceEndsAt.IsZero())
+	if isPaused || d.WaitsForRegistrar {
 		switch {
 		case d.Phase == PhaseNone && d.Pending != nil:
 			return d.Pending.EndsAt

@@ -10,5 +10,5 @@ const TimeToRenew = 7 * 24 * time.Hour
 
 // MayRenewIn reports whether the registrar may renew and restore its names in a TLD.
 func (r *Registrar) MayRenewIn(tld DomainName) bool {
-	return r.State == RegistrarActive && slices.Contains(r.TLDs, tld)
+	return r.State == RegistrarActive && !r.IsAccessHeld() && slices.Contains(r.TLDs, tld)
 }

@@ -177,6 +177,8 @@ func domainFields(f *fields, d *registry.Domain) {
 	f.time(fieldDomainExpiryGraceEndsAt, &d.ExpiryGraceEndsAt)
 	f.flag(230, &d.ExpiryWaits)
 	f.time(231, &d.WeekGivenFor)
+	f.flag(232, &d.WaitsForRegistrar)
+	f.flag(233, &d.IsDeletedByStaff)
 	f.flag(1270, &d.EndedUngranted)
 	text(f, 100, &d.IDN.Table)
 	text(f, 101, &d.IDN.Key)

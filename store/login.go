@@ -50,7 +50,7 @@ func (tx *Tx) PutLogins(l *registry.Logins) {
 func (tx *ReadTx) ConsolePerson(registrar registry.RegistrarID, name string) (*registry.Person, bool) {
 	if registrar != "" {
 		employer, found := tx.Registrar(registrar)
-		if !found || employer.State == registry.RegistrarDisabled {
+		if !found || employer.IsShutOut() {
 			return nil, false
 		}
 		return tx.Person(registrar, name)

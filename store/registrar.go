@@ -44,6 +44,7 @@ func (tx *Tx) PutRegistrar(r *registry.Registrar) {
 	row := writeRow(r, registrarFields)
 	tx.set(tableRegistrar.key().tail(string(r.ID)), row)
 	tx.addHistory(registry.KindRegistrar, r.ROID, string(r.ID), row)
+	tx.wakeWaits(r.ID)
 }
 
 func registrarFields(f *fields, r *registry.Registrar) {
@@ -73,6 +74,7 @@ func registrarFields(f *fields, r *registry.Registrar) {
 	f.flag(590, &r.NoAutomation)
 	f.flag(146, &r.AwaitsActivation)
 	f.byteLists(147, &r.BarredCertificates)
+	texts(f, 148, &r.LostAccessChanges)
 	message(f, 170, &r.Public, !r.Public.IsZero(), registrarPublicFields)
 	f.flag(950, &r.House)
 	messages(f, 951, &r.OwnCertificates, pinnedCertificateFields)

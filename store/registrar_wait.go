@@ -10,16 +10,19 @@ import (
 )
 
 // A name is not lost because its registrar cannot renew it. This file says when that is so, and notes
-// the names that have outlasted a deadline for that reason. fsm/core/registrar_wait.go moves the deadlines.
+// the names that have outlasted a deadline for that reason. fsm/core/registrar_wait.go keeps and wakes them.
 
 // TaskAwaitsRegistrar notes a RegistrarWait.
 const TaskAwaitsRegistrar TaskKind = 171
 
+// TaskWakeWaits looks at the names that wait for the registrar in its subject, or at all that wait if the subject is empty.
+const TaskWakeWaits TaskKind = 172
+
 // maxRegistrarVersions bounds the search through a registrar's versions of the last week.
 const maxRegistrarVersions = 1000
 
-// RegistrarWait is a name that would have been deleted, or have left its redemption period, if its
-// registrar could renew it.
+// RegistrarWait is a name that would have been deleted, have left its redemption period or have lost
+// its restore, if its registrar could act.
 type RegistrarWait struct {
 	Registrar registry.RegistrarID
 	Name      registry.DomainName
@@ -59,6 +62,42 @@ func (tx *ReadTx) EachRegistrarWait(fn func(RegistrarWait) bool) {
 	})
 }
 
+// EachWaitingName calls fn for the names that wait for a registrar, or for any if id is empty, until it returns false.
+// It begins after a place that it has passed to fn before.
+func (tx *ReadTx) EachWaitingName(id registry.RegistrarID, after string, fn func(place string, name registry.DomainName) bool) {
+	prefix := ""
+	if id != "" {
+		prefix = string(id) + " "
+	}
+	start := append(taskKey(TaskAwaitsRegistrar, prefix+after), 0)
+	tx.scan(taskKey(TaskAwaitsRegistrar, prefix), start, func(rest, _ []byte) bool {
+		place := string(rest)
+		return fn(place, registry.DomainName(place[strings.LastIndexByte(place, ' ')+1:]))
+	})
+}
+
+// wakeWaits has ticks look again at the names that wait for a registrar, or for any if id is empty. Every write of a
+// registrar or a TLD calls it, since AwaitsRegistrar depends on nothing else outside the name.
+func (tx *Tx) wakeWaits(id registry.RegistrarID) {
+	if tx.FeatureLevel() < registry.LevelWaitsUnchanged {
+		return
+	}
+	isAnyWaiting := false
+	tx.EachWaitingName(id, "", func(string, registry.DomainName) bool {
+		isAnyWaiting = true
+		return false
+	})
+	if isAnyWaiting {
+		tx.PutTask(TaskWakeWaits, string(id), "")
+	}
+}
+
+// WillWake reports whether a name that is marked as waiting has its note, and either has to wait or is about to be looked at.
+func (tx *ReadTx) WillWake(d *registry.Domain) bool {
+	_, isWaking := tx.FirstTask(TaskWakeWaits)
+	return tx.hasRegistrarWait(d) && (isWaking || tx.AwaitsRegistrar(d))
+}
+
 // awaitedRegistrar returns the registrar of a name, unless the name never waits for it. Nothing is
 // renewed in a TLD that follows, and nothing is restored in one without a redemption period.
 func (tx *ReadTx) awaitedRegistrar(d *registry.Domain) (*registry.Registrar, bool) {
@@ -69,15 +108,16 @@ func (tx *ReadTx) awaitedRegistrar(d *registry.Domain) (*registry.Registrar, boo
 	if !found || tld.IsFollowing() {
 		return nil, false
 	}
-	isRestorable := d.Phase == registry.PhaseRedemption && tld.Policy.RedemptionDays > 0
-	if d.Phase != registry.PhaseNone && !isRestorable {
+	isRestorable := d.Phase == registry.PhaseRedemption && tld.Policy.RedemptionDays > 0 && !d.IsDeletedByStaff
+	lacksReport := d.Phase == registry.PhasePendingRestore && tx.FeatureLevel() >= registry.LevelWaitsUnchanged
+	if d.Phase != registry.PhaseNone && !isRestorable && !lacksReport {
 		return nil, false
 	}
 	return tx.Registrar(d.Sponsor)
 }
 
 // AwaitsRegistrar reports whether the name's registrar cannot renew it, so that the name is kept when
-// its time to be renewed or restored ends.
+// its time to be renewed or restored, or the time for its restore report, ends.
 func (tx *ReadTx) AwaitsRegistrar(d *registry.Domain) bool {
 	registrar, found := tx.awaitedRegistrar(d)
 	return found && !registrar.MayRenewIn(d.TLD)

@@ -88,6 +88,7 @@ func (tx *Tx) PutTLD(t *registry.TLD) {
 	row := writeRow(t, tldFields)
 	tx.set(tableTLD.key().tail(string(t.Name)), row)
 	tx.addHistory(registry.KindTLD, t.ROID, string(t.Name), row)
+	tx.wakeWaits("")
 }
 
 func tldFields(f *fields, t *registry.TLD) {

@@ -61,6 +61,8 @@ type finder struct {
 	choice Choice
 	// names are the names of the manifests, the one with the newest data first.
 	names []string
+	// lastExcluded is the last element of the name of the newest manifest from an excluded node, or "".
+	lastExcluded string
 	// witnesses are the newest manifests of all chains. They tell which nodes have been revoked.
 	witnesses []*Manifest
 	// keys has the decryption keys of the pieces that were found intact. faults has the errors of
@@ -155,7 +157,11 @@ func (f *finder) listManifests() error {
 		senders[node] = true
 		_, hasTime := timeInName(name)
 		exists := slices.ContainsFunc(versions, func(o storage.Object) bool { return !o.IsDeletion })
-		if path.Ext(name) == manifestSuffix && hasTime && exists && !slices.Contains(f.choice.Excluded, node) {
+		switch {
+		case path.Ext(name) != manifestSuffix || !hasTime || !exists:
+		case slices.Contains(f.choice.Excluded, node):
+			f.lastExcluded = max(f.lastExcluded, path.Base(name))
+		default:
 			f.names = append(f.names, name)
 		}
 	}

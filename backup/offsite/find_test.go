@@ -185,8 +185,8 @@ func TestAnEarlierStateGetsTheNewestKeysAndErasures(t *testing.T) {
 	}
 	forNode, err := json.Marshal(found.Plan)
 	w.must(err)
-	if bytes.Contains(forNode, []byte(w.file.Secrets[0])) || len(found.FileKeys) != 2 {
-		t.Errorf("the node gets the secret, or %d keys for its two pieces", len(found.FileKeys))
+	if bytes.Contains(forNode, []byte(w.file.Secrets[0])) || len(found.FileKeys) != 3 {
+		t.Errorf("the node gets the secret, or %d keys for the rows of two copies and the erasures", len(found.FileKeys))
 	}
 	var plan Plan
 	w.must(json.Unmarshal(forNode, &plan))
@@ -319,4 +319,30 @@ func TestAFailedSearchSaysThatItSawNoOldVersions(t *testing.T) {
 	w.must(from.Remove(w.Context(), storage.Object{Name: sent.Name}))
 	_, err = findIn(w.Context(), withoutVersions{from}, w.file, Choice{})
 	w.requireError(err, "has no complete copy", "were not searched: the reason")
+}
+
+func TestGoingBackKnowsWhetherItCanReadTheNewestCopy(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	first := w.start("n1")
+	early := w.send(first)
+	w.send(first)
+	require := func(what string, choice Choice, hasRows, knowsSales bool) {
+		t.Helper()
+		choice.Copy = early.CopyName()
+		found, err := Find(t.Context(), w.file, choice)
+		w.must(err)
+		if found.HasNewestRows != hasRows || found.KnowsLostSales() != knowsSales {
+			t.Errorf("%s: has the rows: %t, knows the sales: %t, because of %v", what, found.HasNewestRows, found.KnowsLostSales(), found.NewestFault)
+		}
+		if hasRows {
+			_, err = found.FetchNewest(t.Context(), t.TempDir())
+			w.must(err)
+		}
+	}
+	require("a whole copy", Choice{}, true, true)
+	w.send(w.start("n2"))
+	require("a later copy of an excluded node", Choice{Excluded: []string{"n2"}}, true, false)
+	w.edit(first.chain.name+"/001-rows-0.age", flipLastBit)
+	require("damaged rows", Choice{Excluded: []string{"n2"}}, false, false)
 }

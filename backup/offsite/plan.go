@@ -17,7 +17,7 @@ import (
 	"cadastre/registry"
 )
 
-// Plan has what a node needs to fetch one copy. Its file keys decrypt no other copy, but it does
+// Plan has what a node needs to fetch one copy. Its file keys decrypt only that copy and the newest, but it does
 // contain the storage's login and the DNSSEC keys.
 type Plan struct {
 	Storage storage.Config `json:"storage"`
@@ -30,6 +30,10 @@ type Plan struct {
 	FileKeys fileKeys  `json:"file_keys"`
 	// GoesBack is set if an earlier state was asked for, which knowingly drops later changes.
 	GoesBack bool `json:"goes_back,omitempty"`
+	// HasNewestRows is set if Newest is later than Copy, and FetchNewest can read it. IsNewestLast is set if
+	// the storage has no later copy than Newest, not even a damaged or an excluded one.
+	HasNewestRows bool `json:"has_newest_rows,omitempty"`
+	IsNewestLast  bool `json:"is_newest_last,omitempty"`
 	// LoginsFrom is when the restore was decided. Earlier logins of staff are held. It is zero if
 	// the plan is carried out at once.
 	LoginsFrom time.Time `json:"logins_from,omitzero"`
@@ -50,6 +54,8 @@ type Found struct {
 	// Skipped says why the erasures and keys of an even newer copy could not be used. It is nil if
 	// there is no such copy.
 	Skipped error
+	// NewestFault says why the rows of the newest copy cannot be read. It is nil if they can, or are not needed.
+	NewestFault error
 	// VersionsUnknown says why the search saw no old versions of objects, if it did not. It then
 	// also saw no copy that somebody has deleted under Object Lock.
 	VersionsUnknown string
@@ -101,6 +107,14 @@ func (f *finder) complete(ctx context.Context, chosen *Manifest) (*Found, error)
 	}
 	grant(chosen, slices.Concat(chosen.Parts...))
 	grant(found.Newest, found.Newest.Erasures)
+	if found.Newest != chosen {
+		_, found.NewestFault = f.wholeCopy(ctx, found.Newest.Name)
+		found.HasNewestRows = found.NewestFault == nil
+	}
+	if found.HasNewestRows {
+		grant(found.Newest, slices.Concat(found.Newest.Parts...))
+	}
+	found.IsNewestLast = found.Skipped == nil && f.lastExcluded < path.Base(found.Newest.Name)
 	return found, nil
 }
 
@@ -208,8 +222,20 @@ func (p *Plan) Bytes() (total int64) {
 	return total
 }
 
+// KnowsLostSales reports whether the newest copy tells all sales that going back drops.
+func (p *Plan) KnowsLostSales() bool { return p.HasNewestRows && p.IsNewestLast }
+
 // Fetch writes an ordinary backup into dir, with the list of erasures beside it, and returns its path.
 func (p *Plan) Fetch(ctx context.Context, dir string) (string, error) {
+	return p.fetch(ctx, p.Copy, dir)
+}
+
+// FetchNewest is Fetch for the newest copy. It needs HasNewestRows.
+func (p *Plan) FetchNewest(ctx context.Context, dir string) (string, error) {
+	return p.fetch(ctx, p.Newest, dir)
+}
+
+func (p *Plan) fetch(ctx context.Context, m *Manifest, dir string) (string, error) {
 	from, err := p.Storage.OpenForRestore(ctx)
 	if err != nil {
 		return "", fmt.Errorf("open %s: %w", p.Storage.Destination, err)
@@ -227,9 +253,9 @@ func (p *Plan) Fetch(ctx context.Context, dir string) (string, error) {
 		return "", err
 	}
 	var parts []backup.PartSource
-	for _, blob := range p.Copy.Parts {
-		parts = append(parts, func(to io.Writer) error { return stored.readBlob(ctx, p.Copy.chain(), blob, p.FileKeys, to) })
+	for _, blob := range m.Parts {
+		parts = append(parts, func(to io.Writer) error { return stored.readBlob(ctx, m.chain(), blob, p.FileKeys, to) })
 	}
 	fetched := filepath.Join(dir, "registry.backup")
-	return fetched, backup.Assemble(fetched, p.Copy.Info, parts)
+	return fetched, backup.Assemble(fetched, m.Info, parts)
 }

@@ -56,6 +56,7 @@ var rows = map[string]Row{
 	clusterpb.Admin_RecordDrill_FullMethodName:    {staff: keeper},
 	clusterpb.Admin_Check_FullMethodName:          {staff: keeper},
 	clusterpb.Admin_HeldPeriods_FullMethodName:    {staff: viewer, InParts: true},
+	clusterpb.Admin_LostTime_FullMethodName:       {staff: viewer, InParts: true},
 	clusterpb.Admin_Overview_FullMethodName: {
 		staff: viewer, scoped: true, InParts: true,
 		within: within{tlds: inOwnTLD((*clusterpb.OverviewRequest).GetTld)},

@@ -150,7 +150,7 @@ func (sup *Supervisor) admit(conn *tls.Conn) (registry.RegistrarID, error) {
 	source := sourceAddr(conn)
 	return id, sup.cfg.State.View(func(tx *store.ReadTx) error {
 		r, found := tx.Registrar(id)
-		if !found || r.State == registry.RegistrarDisabled || !r.HasCertificate(fingerprint) || !r.Admits(source) {
+		if !found || r.IsShutOut() || !r.HasCertificate(fingerprint) || !r.Admits(source) {
 			return refuse(registry.CodeAuthentication, "the registry does not admit this certificate from this address")
 		}
 		return nil

@@ -47,7 +47,7 @@ func (r *Context) admit(command Command, from Senders) error {
 	if err := r.requireLiveTLD(command, from); err != nil {
 		return err
 	}
-	if err := r.requireThawed(command, from); err != nil {
+	if err := cmp.Or(r.requireAccessUnheld(), r.requireThawed(command, from)); err != nil {
 		return err
 	}
 	if r.actor.GetPerson() != "" {

@@ -62,6 +62,17 @@ var clusterCommands = map[protoreflect.Name]Row{
 		Second:  Never(ChangesNoObject),
 		Handler: Handle((*Checker).periodsResume, (*Context).periodsResume),
 	},
+	"lost_time_hold": {
+		Title: "Held by a restore because of the lost time", Since: 13, From: FromOffline,
+		Target:  NoTarget(),
+		Handler: Handle((*Checker).lostTimeHold, (*Context).lostTimeHold),
+	},
+	"lost_time_release": {
+		Title: "Released after a restore", Since: 13, From: FromOperator,
+		Target:  Named(subjectOfLostTime),
+		Second:  Never("it only ends what a restore has held, as the other holds are ended"),
+		Handler: Handle((*Checker).lostTimeRelease, (*Context).lostTimeRelease),
+	},
 	"leader_transfer": {
 		Title: "Leadership handed over", Since: 5, From: FromOperatorCall,
 		Target:  Named((*fsmpb.NodeDeed).GetId),

@@ -24,7 +24,7 @@ func (r *Context) domainCreate(c *fsmpb.DomainCreate, paid *Paid) (*fsmpb.Result
 	if err := r.completeOffer(o, c); err != nil {
 		return nil, err
 	}
-	if r.needsStaff(o.tld, registry.NeedCreate, o.domain.Registrant) {
+	if r.needsStaff(o.tld, registry.NeedCreate, o.domain.Registrant) || r.needsStaffForLostSale(o) {
 		return r.createPending(o, c)
 	}
 	tld, domain := o.tld, o.domain

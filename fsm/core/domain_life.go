@@ -36,7 +36,8 @@ func (r *Context) extendTerm(tld *registry.TLD, next *registry.Domain, by extens
 	}
 	next.ExpiresAt = by.until
 	if by.grace == registry.GraceRenew && !by.until.After(r.now) && r.Has(registry.LevelPausedPeriods) {
-		return // the name expired long ago under a lock, and is still expired
+		r.leaveWeekAfterRenewal(next)
+		return // the name expired long ago, under a lock or while it waited, and is still expired
 	}
 	next.ExpiryGraceEndsAt = time.Time{}
 	next.ExpiryWaits = false
@@ -127,6 +128,8 @@ type ending struct {
 	// atOnce purges the name in this command if no hosts lie below it. Otherwise the next ticks
 	// purge it.
 	atOnce bool
+	// isByStaff keeps the redemption period from waiting for the name's registrar.
+	isByStaff bool
 }
 
 // endName deletes a domain, together with all that is pending for it. It returns the refunds in
@@ -160,7 +163,7 @@ func (r *Context) endName(tld *registry.TLD, d *registry.Domain, how ending) (re
 			r.purgeDomain(d)
 			return refunded, true
 		}
-		r.redeem(tld, d, expiresAt, how.at)
+		r.redeem(tld, d, expiresAt, how)
 	}
 	if how.purges {
 		r.purgeSoon(d.Name)
@@ -200,8 +203,10 @@ func (r *Context) hasOnlyWaitingHosts(d *registry.Domain) bool {
 
 // redeem starts the redemption period of a deleted domain, which takes the domain out of the zone.
 // It can be restored until that period ends.
-func (r *Context) redeem(tld *registry.TLD, domain *registry.Domain, expiresAt, at time.Time) {
+func (r *Context) redeem(tld *registry.TLD, domain *registry.Domain, expiresAt time.Time, how ending) {
+	at := how.at
 	next := *domain
+	next.IsDeletedByStaff = how.isByStaff && r.Has(registry.LevelWaitsUnchanged)
 	next.ExpiresAt = expiresAt
 	next.Statuses = domain.Statuses.With(registry.StatusPendingDelete)
 	if r.Has(registry.LevelRequestLife) {

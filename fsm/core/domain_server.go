@@ -67,7 +67,7 @@ func (r *Context) domainServerDelete(c *fsmpb.DomainServerDelete) (*fsmpb.Result
 		return nil, Refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingDelete),
 			"the domain is being deleted already; it can be purged now (--now)")
 	}
-	_, isGone := r.endName(tld, domain, ending{at: r.now, refunds: true, purges: c.GetNow()})
+	_, isGone := r.endName(tld, domain, ending{at: r.now, refunds: true, purges: c.GetNow(), isByStaff: true})
 	result := OK()
 	if r.Has(registry.LevelPurgeResult) {
 		left, found := r.tx.Domain(domain.Name)

@@ -23,6 +23,7 @@ func (r *Context) putDomainOn(on Occasion, old, next *registry.Domain) {
 	if r.Has(registry.LevelPausedPeriods) && next != nil {
 		r.pauseOrResume(old, next)
 	}
+	clearEndedMarks(old, next)
 	r.noteManualDS(old, next)
 	r.endSecretsOfName(old, next)
 	if old != nil && old.Pending != nil && (next == nil || next.Pending == nil || next.Pending.Proposal != old.Pending.Proposal) {
@@ -37,6 +38,8 @@ func (r *Context) putDomainOn(on Occasion, old, next *registry.Domain) {
 	r.countDeparture(old, next)
 	r.noteZoneMove(old, next)
 	r.endRegistrarWait(old, next)
+	r.tellIfStillExpired(old, next)
+	r.endLostSale(old, next)
 	r.domainChanged(old, next, on)
 	if r.Has(registry.LevelDerivedPublication) {
 		r.markChangedDomain(old, next)

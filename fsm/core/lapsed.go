@@ -62,8 +62,8 @@ func WasDeletedOnSite(tx *store.ReadTx, d *registry.Domain) bool {
 }
 
 // MaxWaitingVersions is how many versions back the deletion of a name is looked for. A deleted name
-// can wait for the bank's statements or for its registrar, and each check of it adds a version. The
-// limit covers over 15 years of daily checks.
+// can wait for the bank's statements, and each check of it adds a version. At level 12, so did the daily
+// check of a name that waited for its registrar. The limit covers over 15 years of daily checks.
 const MaxWaitingVersions = 6000
 
 // maxVersionsAtLevel11 is MaxWaitingVersions below registry.LevelAwaitsRegistrar, where no check is daily.

@@ -16,8 +16,8 @@ import (
 const defaultStaffDays = 14
 
 // needsStaff reports whether a change of the kind need must wait for manual review. The policy may
-// exempt a registrant whose identity has been verified. A restore that has dropped sales exempts no
-// registration, because any name may have been sold in the lost time.
+// exempt a registrant whose identity has been verified. A restore that has dropped sales and could not
+// list them exempts no registration, because any name may have been sold in the lost time.
 func (r *Context) needsStaff(tld *registry.TLD, need registry.StaffNeed, registrant registry.ContactID) bool {
 	if r.isApproved {
 		return false

@@ -101,7 +101,9 @@ func (r *Context) takeDueStep(tld *registry.TLD, d *registry.Domain, due store.D
 	case d.Transfer.IsPending() && !d.Transfer.ActAt.After(due.At):
 		r.endDomainTransfer(tld, d)
 	case d.Phase == registry.PhasePendingRestore:
-		r.endPendingRestore(d, at)
+		if !r.keepForRegistrar(d) {
+			r.endPendingRestore(d, at)
+		}
 	case d.Phase == registry.PhaseRedemption:
 		r.endRedemption(tld, d, at)
 	case d.Phase == registry.PhasePendingDelete:
@@ -127,13 +129,17 @@ func (r *Context) endRedemption(tld *registry.TLD, d *registry.Domain, at time.T
 	r.putDomain(d, &next)
 }
 
-// MoveDeadline gives a name that has expired, or that is in its redemption period, more time.
+// MoveDeadline gives a name more time that has expired, is in its redemption period, or is being restored.
 func (r *Context) MoveDeadline(d *registry.Domain, to time.Time) {
 	next := *d
-	if d.Phase == registry.PhaseRedemption {
-		next.PhaseEndsAt = to
-	} else {
-		next.ExpiryGraceEndsAt = to
-	}
+	setDeadline(&next, to)
 	r.putDomain(d, &next)
+}
+
+func setDeadline(d *registry.Domain, to time.Time) {
+	if d.Phase == registry.PhaseNone {
+		d.ExpiryGraceEndsAt = to
+	} else {
+		d.PhaseEndsAt = to
+	}
 }

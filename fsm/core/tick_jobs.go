@@ -27,6 +27,10 @@ var tickJobs = []Job{
 		Since: EveryLevel, Tasks: Tasks(store.TaskExpiryNotices), Pending: isAnythingDue, InEveryPart: true, Run: (*Tick).runDue,
 	},
 	{
+		Name: "registrar_waits", Title: "giving time to the names that have waited for their registrar",
+		Since: registry.LevelWaitsUnchanged, Tasks: Tasks(store.TaskWakeWaits), Run: Step((*Context).continueWaking),
+	},
+	{
 		Name: "zone_moves", Title: "counting the names that have left zones, or publishing removals after a pause",
 		Since: registry.LevelWithheldRemovals, Pending: hasZoneMovesToEnd, Run: Batch((*Context).endZoneMoves),
 	},

@@ -71,7 +71,7 @@ func (c *itemChange) undoDomain() error {
 	c.ServerUpdated(&u.next.Provenance)
 	c.putDomain(u.old, &u.next)
 	if u.operation == registry.ChangeDelete {
-		c.endName(tld, &u.next, ending{at: c.now})
+		c.endName(tld, &u.next, ending{at: c.now, isByStaff: true})
 	}
 	c.notifyChangeBy(registry.KindDomain, &u.next.Provenance, string(old.Name), c.changeBy(u.operation, nil))
 	for _, variant := range variants {

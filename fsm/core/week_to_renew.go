@@ -99,6 +99,33 @@ func (r *Context) leaveWeekAfterFailure(old, next *registry.Domain, at time.Time
 	return true
 }
 
+// leaveWeekAfterRenewal gives a name at least a week for the next renewal, if one has left it expired. A name that
+// is locked or waits for its registrar gets its week when that ends.
+func (r *Context) leaveWeekAfterRenewal(next *registry.Domain) {
+	if r.Has(registry.LevelStillExpiredIsTold) && hasRunningLastDay(next) {
+		next.ExpiryGraceEndsAt = Later(next.ExpiryGraceEndsAt, r.now.Add(timeToRenew))
+	}
+}
+
+// hasRunningLastDay reports whether a name has expired, and its time to be renewed is running.
+func hasRunningLastDay(d *registry.Domain) bool {
+	return d.Phase == registry.PhaseNone && !d.ExpiryGraceEndsAt.IsZero() && d.PausedAt.IsZero() && !d.WaitsForRegistrar
+}
+
+// tellIfStillExpired tells the sponsor the last day of a name whose renewal or restore has added years, but not enough.
+//
+// For example, a name expires on 1 March 2027 and waits for its registrar until June 2028. A renewal for one year
+// ends on 1 March 2028, so the name needs another.
+func (r *Context) tellIfStillExpired(old, next *registry.Domain) {
+	if old == nil || next == nil || r.party == ByImport || !r.Has(registry.LevelStillExpiredIsTold) {
+		return
+	}
+	isRenewed := next.ExpiresAt.After(old.ExpiresAt) && next.Sponsor == old.Sponsor // a transfer tells the new sponsor itself
+	if isRenewed && !next.ExpiresAt.After(r.now) && hasRunningLastDay(next) {
+		r.tellOfLastDay(next)
+	}
+}
+
 // policyLastDay returns until when the policy alone lets a name be renewed.
 func policyLastDay(tld *registry.TLD, d *registry.Domain) time.Time {
 	return policy.AddDays(d.ExpiresAt, tld.Policy.ExpiryGraceDays)

@@ -228,6 +228,7 @@ func (b *books) judge(e *event) {
 		b.holders(e, t)
 		b.locks(e, t)
 		b.freezes(e, t)
+		b.lostSale(e, t)
 		b.review(e, t)
 		b.changeLimit(e, t)
 		b.pending(e, t)

@@ -43,6 +43,8 @@ func clusterGenerators() []generator {
 		{"node_certificate", "nodes", 1, keeper, func(g *dice) proto.Message { return &fsmpb.NodeDeed{Id: g.nodeID()} }},
 		{"numbers_raise", "nodes", 1, byOffline(), (*dice).restoreBackup},
 		{"periods_resume", "nodes", 2, byStaff(registry.KeeperRole), (*dice).periodsResume},
+		{"lost_time_hold", "nodes", 1, byOffline(), (*dice).lostTimeHold},
+		{"lost_time_release", "nodes", 3, byStaff(registry.KeeperRole), (*dice).lostTimeRelease},
 		{"trust_put", "nodes", 1, keeper, (*dice).trustPut},
 		{"report_sent", "records", 1, keeper, func(g *dice) proto.Message {
 			return &fsmpb.ReportSent{Tld: g.tld(), MonthMs: g.month(), Kind: uint32(registry.ReportActivity), Sha256: g.sum(2)}

@@ -1,6 +1,7 @@
 package simulation_test
 
 import (
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -24,6 +25,49 @@ func (g *dice) restoreBackup() proto.Message {
 
 func (g *dice) periodsResume() proto.Message {
 	return &fsmpb.PeriodsResume{InHours: pick[uint32](g, 0, 0, 0, 48)}
+}
+
+// lostTimeHold keeps a name, and sometimes shuts out a registrar.
+func (g *dice) lostTimeHold() proto.Message {
+	id := pick(g, g.registrars.keys...)
+	hold := &fsmpb.LostTimeHold{Sales: []*fsmpb.LostSale{{Name: string(pick(g, g.names...)), Registrar: id}}}
+	if g.oneIn(3) {
+		hold.Registrars = []*fsmpb.LostAccess{{Registrar: id, Changes: []string{string(pick(g, registry.AccessChanges()...))}}}
+	}
+	return hold
+}
+
+// lostTimeRelease returns one of the commands that would end something, or nil.
+func (g *dice) lostTimeRelease() proto.Message {
+	if releases := g.w.listLostTimeReleases(); len(releases) > 0 {
+		return pick(g, releases...)
+	}
+	return nil
+}
+
+func (w *world) listLostTimeReleases() (releases []*fsmpb.LostTimeRelease) {
+	for _, r := range w.is.registrars.rows {
+		if r.IsAccessHeld() {
+			releases = append(releases, &fsmpb.LostTimeRelease{AdmittedRegistrar: string(r.ID)})
+		}
+	}
+	for _, sale := range w.is.lostSales {
+		releases = append(releases, &fsmpb.LostTimeRelease{Name: string(sale.Name)}, &fsmpb.LostTimeRelease{NamesOfRegistrar: string(sale.Registrar)})
+	}
+	return releases
+}
+
+// lostSales: a name that is kept after a restore goes only to its registrar, unless staff import it.
+const lostSales invariant = "lost sales"
+
+func (b *books) lostSale(e *event, t *touch) {
+	if t.old != nil || t.next == nil || strings.Contains(e.does, "import") {
+		return
+	}
+	for _, sale := range e.was.lostSales {
+		b.require(e, sale.Name != t.next.Name || sale.Registrar == t.next.Sponsor, lostSales,
+			"%s is kept for %s, and went to %s", sale.Name, sale.Registrar, t.next.Sponsor)
+	}
 }
 
 // isTimeStopped reports whether no period runs under the TLD.

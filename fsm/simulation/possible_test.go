@@ -93,6 +93,9 @@ func (w *world) clearTheWay(cleared map[string]bool) bool {
 		staff(&fsmpb.Freeze{Tld: string(tld)}, "freeze")
 	}
 	staff(&fsmpb.PeriodsResume{}, "periods_resume")
+	for _, release := range w.listLostTimeReleases() {
+		staff(release, "lost_time_release")
+	}
 	w.closeCases()
 	for _, r := range w.is.registrars.rows {
 		missing := slices.DeleteFunc(slices.Clone(w.is.tlds.keys), func(tld string) bool { return slices.Contains(r.TLDs, registry.DomainName(tld)) })

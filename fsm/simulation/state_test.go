@@ -64,6 +64,7 @@ type state struct {
 	rules        registry.ApprovalRules
 	frozen       []registry.DomainName
 	holdsPeriods bool
+	lostSales    []registry.LostSale
 	// isOut is set if an outage follows.
 	isOut bool
 	hold  store.PeriodHold
@@ -116,6 +117,7 @@ func readCase(tx *store.ReadTx, id string) *openCase {
 func (s *state) readSettings(tx *store.ReadTx, verb string) {
 	s.hold, s.holdsPeriods = tx.PeriodHold() // a tick can end that
 	s.isOut = false
+	s.lostSales = tx.LostSales()
 	switch subject, _, _ := strings.Cut(verb, "_"); subject {
 	case "person", "operator", "approval":
 		s.people, s.rules = tx.People(), tx.ApprovalRules()
@@ -168,7 +170,7 @@ func (s *state) above(host registry.DomainName) *registry.Domain {
 // mayHold reports whether the registrar may register under the TLD now.
 func (s *state) mayHold(id registry.RegistrarID, tld registry.DomainName) bool {
 	r := s.registrar(id)
-	return r != nil && r.State == registry.RegistrarActive && slices.Contains(r.TLDs, tld)
+	return r != nil && r.State == registry.RegistrarActive && len(r.LostAccessChanges) == 0 && slices.Contains(r.TLDs, tld)
 }
 
 // isThin reports whether the name has no contacts if it is with that registrar.

@@ -71,7 +71,7 @@ func served(tx *store.ReadTx) []*registry.Webhook {
 			return false
 		}
 		owner, found := tx.Registrar(w.Registrar)
-		return !found || owner.State == registry.RegistrarDisabled
+		return !found || owner.IsShutOut()
 	})
 }
 

@@ -41,6 +41,7 @@ func (o *objectCheck) domain(d *registry.Domain) {
 	o.requireTLD(object, d.TLD)
 	o.requireRegistrar(object, d.Sponsor)
 	o.requireOrgs(object, d.Orgs)
+	o.checkWaitingName(d)
 	for i := range d.DS {
 		if !d.DS[i].IsWellFormed() {
 			o.problem(InvalidDS, object, "%s", describeInvalidDS(&d.DS[i]))

@@ -17,15 +17,17 @@ import (
 
 // The names of the holds. Programs may rely on them.
 const (
-	Tokens  = "tokens"
-	Outbox  = "outbox"
-	Periods = "periods"
-	Billing = "billing"
+	Tokens     = "tokens"
+	Registrars = "registrars"
+	Sales      = "sales"
+	Outbox     = "outbox"
+	Periods    = "periods"
+	Billing    = "billing"
 )
 
 // Hold is something that a restore stops.
 type Hold struct {
-	Name    string `json:"name" enum:"tokens,outbox,periods,billing"`
+	Name    string `json:"name" enum:"tokens,outbox,periods,billing,registrars,sales"`
 	Effect  string `json:"effect" doc:"What does not happen meanwhile."`
 	Advice  string `json:"advice" doc:"What to do before ending the hold."`
 	Command string `json:"command" doc:"The command that ends it."`
@@ -62,6 +64,17 @@ var table = []struct {
 		books := tx.Books()
 		return books.AwaitsResume()
 	}},
+	{Hold{
+		Name: Registrars, Effect: "registrars whose access changed after the restored copy cannot log in",
+		Advice: "see what changed with cadastre lost list, and give each the right access", Command: "cadastre lost admit REGISTRAR --reason TEXT",
+	}, func(tx *store.ReadTx) bool {
+		return slices.ContainsFunc(tx.Registrars(), (*registry.Registrar).IsAccessHeld)
+	}},
+	{Hold{
+		Name: Sales, Effect: "names that were sold after the restored copy are kept for their registrars",
+		Advice:  "have registrars register the names in cadastre lost list again, and release the others",
+		Command: "cadastre lost release NAME --reason TEXT",
+	}, (*store.ReadTx).HasLostSales},
 }
 
 func holdsAccess(tx *store.ReadTx) (found bool) {

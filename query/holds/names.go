@@ -87,7 +87,7 @@ func actionBy(tx *store.ReadTx, tld *registry.TLD, d *registry.Domain, end time.
 	canBeLost := runs && !tx.AwaitsRegistrar(d)
 	consider(canBeLost, "purge", policy.PurgeTime(tld, d))
 	consider(canBeLost && d.Phase == registry.PhaseRedemption, "end_redemption", d.PhaseEndsAt)
-	consider(runs && d.Phase == registry.PhasePendingRestore, "end_restore", d.PhaseEndsAt)
+	consider(canBeLost && d.Phase == registry.PhasePendingRestore, "end_restore", d.PhaseEndsAt)
 	if d.Phase != registry.PhaseNone {
 		return action, at
 	}

@@ -117,6 +117,8 @@ func deletion(tx *store.ReadTx, d *registry.Domain, zone *time.Location) State {
 	case !d.PausedAt.IsZero():
 		s.ForStaff = "Deleted; kept while it is locked"
 		s.IsLate = d.Phase == registry.PhaseRedemption && hasPassed(tx, d, house.LastDay(tx, d))
+	case d.Phase == registry.PhasePendingRestore && tx.AwaitsRegistrar(d):
+		s.ForStaff = "Being restored; kept while its registrar cannot send the report"
 	case tx.AwaitsRegistrar(d):
 		s.ForStaff = "Deleted; kept while its registrar cannot restore it"
 	case d.Phase == registry.PhaseRedemption:

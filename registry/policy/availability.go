@@ -39,6 +39,8 @@ type Names interface {
 	// VariantsInCases returns up to limit internationalised names of open cases whose variant key
 	// is common.
 	VariantsInCases(tld registry.DomainName, common string, limit int) []registry.DomainName
+	// LostSalesOfVariants returns the names that are kept after a restore, and whose variant key is common.
+	LostSalesOfVariants(tld registry.DomainName, common string) []registry.LostSale
 	// FeatureLevel returns the feature level whose rules apply.
 	FeatureLevel() uint32
 }
@@ -183,6 +185,11 @@ func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
 	}
 	if err := checkNotInAuction(names, req, named); err != nil {
 		return registry.IDN{}, err
+	}
+	isOfOther := func(sale registry.LostSale) bool { return sale.Registrar != req.Registrar }
+	if !req.IsImport && slices.ContainsFunc(names.LostSalesOfVariants(tld.Name, VariantKey(req.Name, named)), isOfOther) {
+		return hinder(UnavailableReserved, &registry.Error{Code: registry.CodeParameterPolicy, Field: "name", Value: string(req.Name),
+			Reason: "the name was sold before the registry was restored, and is kept for the registrar that sold it"})
 	}
 	return named, nil
 }

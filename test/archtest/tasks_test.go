@@ -18,6 +18,8 @@ var mereNotes = map[string]string{
 	"taskRemovedTLD":      "the ROID of a TLD that is gone",
 	"taskFrozenChange":    "when a name of a frozen TLD last changed",
 	"taskOrderedPurge":    "a domain is purged without waiting for its periods",
+	"taskLostSale":        "a name is kept for the registrar that sold it in a time that a restore has dropped",
+	"taskHasLostSales":    "there is such a name",
 	"taskHadAuction":      "a TLD has held a name for an auction",
 }
 

@@ -162,7 +162,7 @@ func soleText(a *cli.App, cfg *node.Config, r *node.RecoveryReport) string {
 		text += fmt.Sprintf("These erased contacts are newer than the data, so older texts that quote their people are back: %s. Remove such texts with `cadastre note erase`.\n",
 			strings.Join(r.UnknownErased, ", "))
 	}
-	text += holdsText(a, *r.Periods)
+	text += holdsText(a, *r.Periods) + describeLostTime(a, r)
 	if r.HoldsLogins {
 		text += "Staff now need a new login from the CA, which \"cadastre setup --recover\", \"cadastre ca renew\" and \"cadastre ca operator\" make.\n"
 	}
@@ -207,4 +207,5 @@ func addSole(document map[string]any, r *node.RecoveryReport) {
 	document["unknown_erased_contacts"] = cli.NonNil(r.UnknownErased)
 	document["signed_zones"] = cli.NonNil(r.SignedZones)
 	document["holds"], document["periods"] = holds.All(), r.Periods
+	document["lost_time"] = r.LostTime
 }

@@ -161,6 +161,9 @@ func foundWarnings(found *offsite.Found) (warnings []string) {
 		warnings = append(warnings, fmt.Sprintf("erasures and keys from after %s are not known, because of %v",
 			found.Newest.Info.StateAt.UTC().Format(time.RFC3339), found.Skipped))
 	}
+	if found.NewestFault != nil {
+		warnings = append(warnings, fmt.Sprintf("later sales and changes of registrars' access are not known, because of %v", found.NewestFault))
+	}
 	for _, key := range found.EndedKeys {
 		warnings = append(warnings, fmt.Sprintf("the key %s was removed later and comes back: if it was stolen, replace it again", key))
 	}

@@ -94,7 +94,7 @@ func newDomainSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 one, such as --ds '', removes them. All contacts are those of the domain's registrar. Name
 servers outside the TLDs of this registry need no host object; it is created for you.
 
-To replace all name servers of a signed name, say what becomes of its DS records: --ds replaces them,
+To give a signed name a new name server, say what becomes of its DS records: --ds replaces them,
 --ds '' removes them, and --keep-ds keeps them for new servers that sign with the same keys.
 
 --price-class gives the name the present prices of its entry on the list of premium names, to which
@@ -144,7 +144,7 @@ its registrar should have agreed; with '' it costs the usual prices. That also n
 	cmd.Flags().StringVar(&class, "price-class", "", "the class with which the name is on the list of premium names")
 	cmd.Flags().StringSliceVar(&servers, "ns", nil, "name servers, separated by commas")
 	cmd.Flags().StringArrayVar(&ds, "ds", nil, "DS record as "+cli.DSFormat+" (repeatable)")
-	cmd.Flags().BoolVar(&why.keepsDS, "keep-ds", false, "keep the DS records although all name servers are replaced")
+	cmd.Flags().BoolVar(&why.keepsDS, "keep-ds", false, "keep the DS records of signed names that get a new name server")
 	why.register(cmd.Flags())
 	why.offerNames(a, cmd)
 	return cmd
@@ -267,7 +267,7 @@ func decide(
 			document["expires_at"] = cli.FormatTime(result.GetExpiresAtMs())
 			text += fmt.Sprintf(" Its term ends at %s.", document["expires_at"])
 		}
-		if wanted.GetDomainServerRestore() != nil && result.GetExpiresAtMs() <= result.GetTimeMs() {
+		if _, hasTerm := document["expires_at"]; hasTerm && result.GetExpiresAtMs() <= result.GetTimeMs() {
 			text += "\nIt has expired and needs a renewal. Unless it is renewed automatically or a direct customer pays for it, run: cadastre domain renew " +
 				name + " --reason TEXT"
 		}

@@ -13,7 +13,7 @@ import (
 // cannot be undone belongs here, unless it has a --dry-run of its own that covers all its uses.
 var triedCommands = []string{
 	"cluster remove", "cluster raise-level", "cluster recover", "node skip-entry", "operator revoke", "ca rotate",
-	"clock advance", "clock set", "clock confirm", "periods resume",
+	"clock advance", "clock set", "clock confirm", "periods resume", "lost admit", "lost release",
 	"tld remove", "import finish", "launch allocate", "launch invalidate", "launch reject", "tmch dismiss", "token revoke",
 	"billing assign", "billing credit", "billing dismiss", "billing fee", "billing join", "billing pay", "billing repay", "billing resume", "billing reverse",
 	"billing divide", "billing release", "billing unassign", "billing waive",

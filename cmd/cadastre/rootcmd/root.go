@@ -141,6 +141,7 @@ func addCommands(a *cli.App, root *cobra.Command) {
 		nodecmd.NewBackupCommand(a),
 		nodecmd.NewRestoreCommand(a),
 		nodecmd.NewPeriodsCommand(a),
+		nodecmd.NewLostCommand(a),
 		nodecmd.NewNodeCommand(a),
 		objectcmd.NewHistoryCommand(a),
 		objectcmd.NewSearchCommand(a),

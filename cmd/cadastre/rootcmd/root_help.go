@@ -19,7 +19,7 @@ var commandGroups = []commandGroup{
 	{clusterGroup, "status doctor check rehearse cluster ca operator gossip clock"},
 	{"TLDs, prices and launches", "tld premium reserved launch tmch token"},
 	{"Registrars", "registrar billing maintenance"},
-	{"Domains, hosts and contacts", "search domain host contact org history show note undo plan surge freeze periods retention disclosure"},
+	{"Domains, hosts and contacts", "search domain host contact org history show note undo plan surge freeze periods lost retention disclosure"},
 	{"Staff, approvals and cases", "person secret approval audit case abuse console portal mail api"},
 	{"Connect other systems", "export events webhook outbox"},
 	{"Zones and DNSSEC", "zone key"},

@@ -92,9 +92,6 @@ signs_anew() {
 	epp $1 create host ns1.hoster.test
 	epp $1 create host ns2.hoster.test
 	epp $1 create domain after.example --registrant holder --ns ns1.hoster.test --ns ns2.hoster.test --ds "1 13 2 $(printf %064d 1)"
-	if [ "${2-}" = reviewed ]; then
-		cadastre approval approve "$(cadastre approval list | awk '/after.example/ { print $1 }')"
-	fi
 	soon validates $1 after.example DS
 }
 

@@ -39,7 +39,11 @@ set_up n2 1
 soon epp 2 info domain kept.example
 refused 2303 epp 2 info domain mistake.example
 require_erased
-signs_anew 2 reviewed # because of --before
+signs_anew 2
+cadastre lost list | grep mistake.example
+status_has 'are kept for their registrars'
+cadastre lost release mistake.example --reason 'it was the mistake'
+cadastre lost list | grep 'no name is kept'
 ssh 10.53.0.2 cat /etc/cadastre/node-files/etc/hook.key | cmp - /run/world/hook.key
 ssh 10.53.0.1 '! grep hook.key /etc/cadastre/node.toml' # the edit was that of n1 alone
 
