@@ -90,7 +90,7 @@ func readTableMap(file string) (*tableMap, error) {
 		return nil, fmt.Errorf("%s: a map has at most %d bytes: translate the values of the largest section in the tables themselves", file, maxMapBytes)
 	}
 	var document map[string]any
-	if err := tomlfile.Decode(bytes.NewReader(content), file, &document); err != nil {
+	if err := tomlfile.DecodeManyKeys(bytes.NewReader(content), file, &document); err != nil {
 		return nil, err
 	}
 	for _, key := range slices.Sorted(maps.Keys(document)) {

@@ -10,8 +10,13 @@ import (
 	"github.com/pelletier/go-toml/v2/unstable"
 )
 
-// maxMistakes bounds the work on a file that is not the expected one.
-const maxMistakes = 50
+const (
+	// maxMistakes bounds the work on a file that is not the expected one.
+	maxMistakes = 50
+	// maxRereadBytes bounds the work on a large file, which is read again for each attempt to get past
+	// a mistake. The largest file gets four attempts, and one of ordinary size hundreds.
+	maxRereadBytes = 4 * maxBytes
+)
 
 // A Draft is a document whose mistakes are all to be reported at once.
 type Draft struct {
@@ -24,6 +29,8 @@ type Draft struct {
 	mistakes []mistake
 	// unread has the keys of the lines that could not be read.
 	unread []string
+	// attemptsLeft is how often the document may still be read again.
+	attemptsLeft int
 }
 
 type mistake struct {
@@ -33,9 +40,9 @@ type mistake struct {
 
 // NewDraft parses a document. It goes on after a line of which only the value is wrong.
 func NewDraft(name, text string) *Draft {
-	d := &Draft{name: name}
+	d := &Draft{name: name, attemptsLeft: max(1, maxRereadBytes/max(1, len(text)))}
 	lines := strings.Split(text, "\n")
-	for len(d.mistakes) < maxMistakes {
+	for ; len(d.mistakes) < maxMistakes && d.attemptsLeft > 0; d.attemptsLeft-- {
 		text = strings.Join(lines, "\n")
 		settings, err := ParseSettings(text)
 		if err == nil {
@@ -125,7 +132,7 @@ func (d *Draft) Mistakes() (list []string) {
 // Check reports every mistake in a table, although the function check returns only the first error.
 // Check looks for the setting whose removal makes that error go away, reports the error at that
 // setting's line, and checks the rest again. standIns has valid values for the settings that cannot
-// simply be left out.
+// simply be left out. An error whose setting is not found is reported at the table's line, and is the last.
 func (d *Draft) Check(table string, standIns Settings, check func(Settings) error) {
 	settings := d.Settings.Table(table)
 	repaired := map[string]bool{}
@@ -138,8 +145,10 @@ func (d *Draft) Check(table string, standIns Settings, check func(Settings) erro
 	for err := check(settings); err != nil && len(d.mistakes) < maxMistakes; {
 		problem := err.Error()
 		suspects := slices.DeleteFunc(settings.With(standIns).Keys(), func(key string) bool { return repaired[key] })
-		slices.SortStableFunc(suspects, func(a, b string) int { return mentions(problem, b, settings[b]) - mentions(problem, a, settings[a]) })
+		sortByMentions(suspects, problem, settings)
+		suspects = suspects[:min(len(suspects), d.attemptsLeft)]
 		at := slices.IndexFunc(suspects, func(key string) bool {
+			d.attemptsLeft--
 			err = check(repair(settings, standIns, key))
 			return err == nil || err.Error() != problem
 		})
@@ -166,22 +175,28 @@ func repair(settings, standIns Settings, key string) Settings {
 	return repaired
 }
 
-// mentions measures how much of a setting an error quotes. The whole key counts most, and its value least.
-func mentions(problem, key string, value any) (score int) {
+// sortByMentions puts first the keys of the settings of which an error quotes most. The whole key
+// counts most, and its value least.
+func sortByMentions(keys []string, problem string, settings Settings) {
 	const wholeKey, partOfKey = 100, 10
-	if slices.Contains(wordsOf(problem, "._"), key) {
-		score += wholeKey
-	}
-	keyWords := wordsOf(key, "")
-	valueWords := wordsOf(fmt.Sprint(value), "")
-	for _, word := range slices.Compact(slices.Sorted(slices.Values(wordsOf(problem, "")))) {
-		if slices.Contains(keyWords, word) {
-			score += partOfKey
-		} else if slices.Contains(valueWords, word) {
-			score++
+	quotedKeys := wordsOf(problem, "._")
+	quotedWords := slices.Compact(slices.Sorted(slices.Values(wordsOf(problem, ""))))
+	scores := make(map[string]int, len(keys))
+	for _, key := range keys {
+		if slices.Contains(quotedKeys, key) {
+			scores[key] += wholeKey
+		}
+		keyWords := wordsOf(key, "")
+		valueWords := wordsOf(fmt.Sprint(settings[key]), "")
+		for _, word := range quotedWords {
+			if slices.Contains(keyWords, word) {
+				scores[key] += partOfKey
+			} else if slices.Contains(valueWords, word) {
+				scores[key]++
+			}
 		}
 	}
-	return score
+	slices.SortStableFunc(keys, func(a, b string) int { return scores[b] - scores[a] })
 }
 
 // wordsOf returns the runs of letters, digits and the given marks.

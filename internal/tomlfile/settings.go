@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -25,10 +26,10 @@ func SettingsOf(value any) (Settings, error) {
 
 // ParseSettings returns the settings of a document.
 func ParseSettings(text string) (Settings, error) {
-	if err := checkKeyLengths([]byte(text)); err != nil {
+	var tables map[string]any
+	if err := checkKeys([]byte(text), reflect.TypeOf(tables), maxKeys); err != nil {
 		return nil, err
 	}
-	var tables map[string]any
 	if err := toml.Unmarshal([]byte(text), &tables); err != nil {
 		return nil, err
 	}
@@ -100,7 +101,7 @@ func (s Settings) Decode(into any) error {
 	if err != nil {
 		return err
 	}
-	if err := decode(strings.NewReader(text), into); err != nil {
+	if err := decode(strings.NewReader(text), into, maxKeys); err != nil {
 		_, _, problem := describe(err)
 		return errors.New(problem)
 	}

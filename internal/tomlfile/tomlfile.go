@@ -8,6 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
+	"reflect"
 	"regexp"
 	"strings"
 
@@ -16,10 +18,23 @@ import (
 	"cadastre/internal/textfile"
 )
 
+// maxBytes bounds a document. The TOML library can take 200 times as much memory.
+const maxBytes = 1 << 20
+
 // Decode decodes a document in which every key must be known. Its errors have the name of the
 // document, the line and the key.
 func Decode(from io.Reader, name string, into any) error {
-	err := decode(textfile.Reader(textfile.Limit(from, maxBytes)), into)
+	return decodeNamed(from, name, into, maxKeys)
+}
+
+// DecodeManyKeys is Decode for a document whose keys are data, so that their number has no limit.
+// Tens of thousands in one table take seconds.
+func DecodeManyKeys(from io.Reader, name string, into any) error {
+	return decodeNamed(from, name, into, math.MaxInt)
+}
+
+func decodeNamed(from io.Reader, name string, into any, keyLimit int) error {
+	err := decode(textfile.Reader(textfile.Limit(from, maxBytes)), into, keyLimit)
 	if err == nil {
 		return nil
 	}
@@ -33,24 +48,22 @@ func Decode(from io.Reader, name string, into any) error {
 	}
 }
 
-func decode(from io.Reader, into any) error {
+func decode(from io.Reader, into any, keyLimit int) error {
 	text, err := io.ReadAll(from)
 	if err != nil {
 		return err
 	}
-	if err := checkKeyLengths(text); err != nil {
+	if err := checkKeys(text, reflect.TypeOf(into), keyLimit); err != nil {
 		return err
 	}
-	return toml.NewDecoder(bytes.NewReader(text)).DisallowUnknownFields().EnableUnmarshalerInterface().Decode(into)
+	return toml.NewDecoder(bytes.NewReader(text)).EnableUnmarshalerInterface().Decode(into)
 }
 
 // describe rewords an error of the TOML library for the author of the document. line and column are
 // 0 if they are not known.
 func describe(err error) (line, column int, problem string) {
-	if strict, ok := errors.AsType[*toml.StrictMissingError](err); ok && len(strict.Errors) > 0 {
-		first := strict.Errors[0]
-		line, _ = first.Position()
-		return line, 0, fmt.Sprintf("unknown key %q", strings.Join(first.Key(), "."))
+	if unknown, ok := errors.AsType[*unknownKeyError](err); ok {
+		return unknown.line, 0, unknown.Error()
 	}
 	bad, ok := errors.AsType[*toml.DecodeError](err)
 	if !ok {

@@ -23,6 +23,7 @@ func TestDecodeErrors(t *testing.T) {
 		"part = 10\n":               `a.toml:1:8: key "part": cannot decode TOML integer into table`,
 		"parts = 10\n":              `a.toml:1:9: key "parts": cannot decode TOML integer into array of tables`,
 		"[part]\nday = 10\n":        `a.toml:2: unknown key "part.day"`,
+		"parts = [{ day = 1 }]\n":   `a.toml:1: unknown key "parts.day"`,
 		"[part]\ndays = 1\n[part\n": `a.toml:3:`,
 	} {
 		if err := tomlfile.Decode(strings.NewReader(text), "a.toml", &document); err == nil || !strings.HasPrefix(err.Error(), want) {

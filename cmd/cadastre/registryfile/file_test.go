@@ -177,3 +177,32 @@ func TestOnlyGivenKeysAreCompared(t *testing.T) {
 		t.Errorf("the billing settings differ in %q, %v", got, err)
 	}
 }
+
+// BenchmarkParse reads right files with many premium names, and wrong ones of such sizes.
+func BenchmarkParse(b *testing.B) {
+	const premium = "[[tld.premium_names]]\nlabel = 'p%d'\nclass = 'a'\ncreate_price = '9.00'\nrenew_price = '9.00'\nrestore_price = '9.00'\n"
+	for _, c := range []struct {
+		name, format string
+		count        int
+		isRight      bool
+	}{
+		{"right", premium, 1000, true},
+		{"right", premium, 7000, true},
+		{"misspelt", strings.ReplaceAll(premium, "_price", "price"), 7000, false},
+		{"unquoted", strings.ReplaceAll(premium, "'a'", "a"), 7000, false},
+		{"unknown", "k%d = 1\n", 2900, false},
+		{"unknown", "k%d = 1\n", 80_000, false},
+	} {
+		text := []byte("nodes.n1 = ['192.0.2.1']\n[tld]\nname = 'li'\n")
+		for n := range c.count {
+			text = fmt.Appendf(text, c.format, n)
+		}
+		b.Run(fmt.Sprint(c.name, "/", c.count), func(b *testing.B) {
+			for b.Loop() {
+				if _, mistakes := parse("r.toml", string(text), ForTrial); (len(mistakes) == 0) != c.isRight {
+					b.Fatalf("mistakes: %q", mistakes)
+				}
+			}
+		})
+	}
+}
