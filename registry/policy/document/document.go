@@ -7,7 +7,6 @@ import (
 	"io"
 	"reflect"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/pelletier/go-toml/v2"
@@ -156,14 +155,16 @@ func parse(doc reflect.Value) (*registry.TLD, error) {
 // parseReservedLabels reads the labels as ParseReservedLabel does, each once.
 func parseReservedLabels(input []string, tld registry.DomainName) ([]string, error) {
 	var labels []string
+	seen := map[string]bool{}
 	for _, text := range input {
 		label, err := ParseReservedLabel(text, tld)
 		if err != nil {
 			return nil, &KeyError{Key: "reserved_labels", Err: err}
 		}
-		if !slices.Contains(labels, label) {
+		if !seen[label] {
 			labels = append(labels, label)
 		}
+		seen[label] = true
 	}
 	return labels, nil
 }
