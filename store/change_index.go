@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
 
@@ -18,8 +20,8 @@ import (
 
 // Only its version says who made a change and of what, and versions lie in the order of their
 // objects. A filter that reads them in the order of time expands a block for each. So a node keeps
-// a mark of each change in memory, from the first filter on that finds little. The marks are made by
-// one pass over the history in its own order, and later ones by following the log.
+// a mark of each change in memory. PrepareSearches makes the marks, and so does a filter that finds
+// little: first by one pass over the history in its own order, and later by following the log.
 //
 // A mark only rules changes out: callers still read and test the rest. It holds nothing that an
 // erasure changes, except for 64 bits that are hashed from the reason, so it never has to be redone.
@@ -29,6 +31,8 @@ const (
 	indexStepRows, indexLookUpRows = 400_000, 15
 	// markBytes is the size of a changeMark.
 	markBytes = 24
+	// indexedDays is how far back the index should reach. Most filters ask for the last year at most.
+	indexedDays = 365
 	// unknownTraits is the number of all traits that no longer found room. They rule nothing out.
 	unknownTraits = 0
 )
@@ -80,8 +84,10 @@ type markedChanges struct {
 
 // changeIndex makes and holds the marks of a store.
 type changeIndex struct {
-	// maxBytes bounds the marks and names. When it is reached, the older half of the changes is left out.
+	// maxBytes bounds the marks and names. When it is reached, older changes are left out.
 	maxBytes int
+	// isOutgrown is set once changes of the last indexedDays were left out.
+	isOutgrown atomic.Bool
 
 	mu sync.Mutex
 	markedChanges
@@ -172,11 +178,26 @@ func (x *changeIndex) update(tx *ReadTx) (marked markedChanges, isComplete bool)
 	}
 	isSound = true
 	if x.isFull() {
-		marks := slices.Clone(x.marks) // selections may be reading them
-		sortMarks(marks)
-		x.restart(marks[len(marks)/2].index + 1)
+		x.makeRoom(tx)
 	}
 	return x.markedChanges, x.pass == nil && x.before > applied
+}
+
+// makeRoom starts again without the older half of the changes. It spares those of the last
+// indexedDays, unless there are no others.
+func (x *changeIndex) makeRoom(tx *ReadTx) {
+	marks := slices.Clone(x.marks) // selections may be reading them
+	sortMarks(marks)
+	from := marks[len(marks)/2].index + 1
+	// With whole days, an index that barely fits starts again only once a day.
+	today := tx.Now().Truncate(24 * time.Hour)
+	firstWanted := tx.EntryAfter(today.AddDate(0, 0, -indexedDays))
+	if firstWanted > x.from {
+		from = min(from, firstWanted)
+	} else {
+		x.isOutgrown.Store(true)
+	}
+	x.restart(from)
 }
 
 func (x *changeIndex) isFull() bool {

@@ -42,7 +42,7 @@ type verdict struct {
 // SelectChanges returns the changes that may pass the test. It returns nil if the index of changes
 // (change_index.go) is not ready: each call then brings it about a second's work further.
 func (tx *ReadTx) SelectChanges(test ChangeTest) *Selection {
-	if tx.changeIndex == nil || tx.FeatureLevel() < registry.LevelAuditIndex || !tx.IsAuditComplete() {
+	if !tx.canIndexChanges() {
 		return nil
 	}
 	marked, isComplete := tx.changeIndex.update(tx)
@@ -54,6 +54,10 @@ func (tx *ReadTx) SelectChanges(test ChangeTest) *Selection {
 	s := &Selection{From: marked.from, tx: tx, marked: marked, test: test, verdicts: make([]*verdict, len(marked.traits)), objects: map[uint16]bool{}}
 	s.verdicts[unknownTraits] = &verdict{may: true}
 	return s
+}
+
+func (tx *ReadTx) canIndexChanges() bool {
+	return tx.changeIndex != nil && tx.FeatureLevel() >= registry.LevelAuditIndex && tx.IsAuditComplete()
 }
 
 // placeOf returns the place of the first mark from an entry on.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"cadastre/registry"
 )
@@ -14,9 +15,9 @@ import (
 // had. Summaries only tell which contacts need not be read. They have the texts of later states too,
 // and the rows of a view decide what it finds.
 //
-// The first search fills them (contact_summaries_fill.go). From then on a commit marks the ids that
-// it changes as stale, and the next search reads them. So a commit runs no code of a search. An
-// erasure also empties the summary at once.
+// PrepareSearches or the first search fills them (contact_summaries_fill.go). From then on a commit
+// marks the ids that it changes as stale, and the next of those two reads them. So a commit runs no
+// code of a search. An erasure also empties the summary at once.
 
 const (
 	// summariesPerPage bounds the summaries that an insertion moves, and that a commit waits for
@@ -78,6 +79,8 @@ type contactSummaries struct {
 	long     *longViews
 	// filling is held while summaries are read from the database.
 	filling sync.Mutex
+	// isOutgrown is set once the summaries were given up for want of memory.
+	isOutgrown atomic.Bool
 
 	// mu guards all that follows. A commit that changes contacts holds it.
 	mu sync.Mutex
@@ -198,6 +201,7 @@ func (c *contactSummaries) add(id []byte, more ContactSummary, sponsor []byte) {
 		c.replace(s, next)
 	}
 	if c.bytes > c.maxBytes {
+		c.isOutgrown.Store(true)
 		c.giveUp()
 	}
 }
@@ -214,6 +218,13 @@ func (c *contactSummaries) drop() {
 func (c *contactSummaries) giveUp() {
 	c.drop()
 	c.isGivenUp = true
+}
+
+// abandon is giveUp for those who do not hold the lock. It ends a filling that is under way.
+func (c *contactSummaries) abandon() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.giveUp()
 }
 
 // appendUnion appends a part of a summary, and a further text unless the part has it between spaces.

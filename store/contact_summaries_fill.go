@@ -19,11 +19,7 @@ func (c *contactSummaries) fill(summarize func(*ContactTexts) ContactSummary) {
 	}
 	defer func() { _ = latest.Close() }() // only releases memory
 	defer f.end()
-	defer c.long.add(func() { // the database is about to be closed or replaced
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.giveUp()
-	})()
+	defer c.long.add(c.abandon)() // when the database is about to be closed or replaced
 	f.tx = newReadTx(latest)
 	f.applied, _ = f.tx.Applied()
 	if f.stale == nil {

@@ -43,7 +43,7 @@ func TestSummariesStayInOrderAndWithinTheirBound(t *testing.T) {
 	}
 	c.maxBytes = c.bytes
 	c.add([]byte("more"), named("rest-1"), nil)
-	if _, _, isKept := c.sift(sieveFor("rest-1"), ""); isKept || c.pages != nil {
+	if _, _, isKept := c.sift(sieveFor("rest-1"), ""); isKept || c.pages != nil || !c.isOutgrown.Load() {
 		t.Error("the summaries are kept beyond their bound")
 	}
 }
@@ -168,6 +168,9 @@ func TestAPanicOfSummarizeReachesNoCommit(t *testing.T) {
 	s.put(2, "poison")
 	if got := s.sift(sieve); got != -1 {
 		t.Errorf("the next search trusts summaries that lack a version, and has %d candidates", got)
+	}
+	if s.FindOutgrown().Contacts {
+		t.Error("a defect is taken for a want of memory")
 	}
 }
 

@@ -11,11 +11,19 @@ type Sizes struct {
 	Blocks, MemTable int64
 	// Filter bounds the filter of keys, which takes 2 to 4 bytes for each key.
 	Filter int64
-	// Summaries bounds those of contacts, which take about 160 bytes each from the first search on.
-	Summaries int64
+	// Summaries bounds those of contacts, and Changes the index of changes.
+	Summaries, Changes int64
 }
 
-// SizesFor shares out the memory of a node. From 2 GB on, the store takes less than two fifths.
+// These are divisors of a node's memory. They are chosen so that 3 GB are enough for a million names.
+const (
+	// summariesShare has room for 1.5 million contacts of up to 260 bytes.
+	summariesShare = 8
+	// changesShare has room for a year's 5 million changes of up to 50 bytes.
+	changesShare = 12
+)
+
+// SizesFor shares out the memory of a node. From 2 GB on, the store takes about half at most.
 func SizesFor(memoryBytes int64) Sizes {
 	const mb = 1 << 20
 	return Sizes{
@@ -23,7 +31,8 @@ func SizesFor(memoryBytes int64) Sizes {
 		Blocks:    max(8*mb, memoryBytes/32),
 		MemTable:  min(memTableBytes, max(8*mb, memoryBytes/32)),
 		Filter:    memoryBytes / 32,
-		Summaries: memoryBytes / 16,
+		Summaries: memoryBytes / summariesShare,
+		Changes:   memoryBytes / changesShare,
 	}
 }
 

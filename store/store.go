@@ -253,7 +253,7 @@ func (s *Store) prepare() error {
 	s.tlds.reset()
 	s.pollQueues.reset()
 	s.registrars.reset()
-	s.changeIndex = &changeIndex{maxBytes: int(s.sizes.Blocks)}
+	s.changeIndex = &changeIndex{maxBytes: int(s.sizes.Changes)}
 	s.requests.load(tx)
 	s.txCache.load(entries)
 	return nil
