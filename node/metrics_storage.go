@@ -13,6 +13,7 @@ type storageDescs struct {
 	free, used, lowWater, isLow, refused                *prometheus.Desc
 	logFirst, logEntryBytes, logFileBytes, logOldestAge *prometheus.Desc
 	level, levelSupported, scrubOverdue, erasureAge     *prometheus.Desc
+	outgrown                                            *prometheus.Desc
 }
 
 func newStorageDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *storageDescs {
@@ -28,6 +29,7 @@ func newStorageDescs(desc func(name, help string, labels ...string) *prometheus.
 		logOldestAge:  desc("raft_log_oldest_entry_seconds", "Age of the oldest entry in the log."),
 		scrubOverdue:  desc("scrub_overdue", "1 while this node's files may still hold personal data that was erased more than a week ago, else 0."),
 		erasureAge:    desc("erasure_oldest_seconds", "Time since staff ordered the oldest erasure that has not ended, or 0 if all have."),
+		outgrown:      desc("search_outgrown", "1 if the contacts, or the last year's changes, do not fit into their share of memory_mb and are searched slowly, else 0.", "what"),
 
 		level:          desc("feature_level", "Feature level of the cluster, according to this node."),
 		levelSupported: desc("feature_level_supported", "Highest feature level that this node's binary supports."),
@@ -46,6 +48,9 @@ func (d *storageDescs) collect(out chan<- prometheus.Metric, n *node) {
 	for reason, count := range n.raft.Refusals() {
 		out <- prometheus.MustNewConstMetric(d.refused, prometheus.CounterValue, float64(count), string(reason))
 	}
+	outgrown := n.store.FindOutgrown()
+	gauges(out)(d.outgrown, boolValue(outgrown.Contacts), "contacts")
+	gauges(out)(d.outgrown, boolValue(outgrown.Changes), "changes")
 	gauge(d.levelSupported, float64(registry.MaxFeatureLevel))
 	if level, err := n.featureLevel(); err == nil {
 		gauge(d.level, float64(level))

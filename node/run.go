@@ -97,7 +97,8 @@ func (n *node) run(ctx context.Context) error {
 
 // startUpkeep starts what looks after the node's memory and files.
 func (n *node) startUpkeep(base *stage) {
-	base.start(n.fillFilter)
+	base.start(n.afterLoadingZones(n.store.FillFilter))
+	base.start(n.afterLoadingZones(n.keepSearchesReady))
 	base.start(n.watchMemory)
 	base.start(n.scrubStore)
 	base.start(n.scrubLog)
@@ -153,17 +154,19 @@ func (n *node) startEdges(edges *stage) {
 	}
 }
 
-// fillFilter leaves the processors to the name server first: commands do without the filter for some
-// seconds, resolvers do not do without answers.
-func (n *node) fillFilter(ctx context.Context) error {
-	if n.dns != nil {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-n.dns.Loaded():
+// afterLoadingZones wraps a part that fills a cache, so that it leaves the processors to the name
+// server first. Commands can do without a cache for some seconds, but resolvers need answers.
+func (n *node) afterLoadingZones(fill func(context.Context) error) func(context.Context) error {
+	return func(ctx context.Context) error {
+		if n.dns != nil {
+			select {
+			case <-ctx.Done():
+				return nil
+			case <-n.dns.Loaded():
+			}
 		}
+		return fill(ctx)
 	}
-	return n.store.FillFilter(ctx)
 }
 
 // stop stops the stages one after the other and closes what they used. It gives up after

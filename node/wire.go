@@ -85,7 +85,7 @@ type node struct {
 	alwaysSends atomic.Bool
 	// meter counts what the edges answer.
 	meter *meter.Meter
-	// panics guards the leader's loops.
+	// panics guards the leader's loops, and the preparation of searches.
 	panics *panics.Guard
 	// Edges are nil if switched off.
 	epp     *epp.Server

@@ -704,6 +704,13 @@ groups:
           summary: "cluster: refused {{ $value | printf \"%.0f\" }} EPP logins in ten minutes"
           description: "A client is misconfigured, or somebody is guessing passwords. Find the node that refused the logins. Its log shows the registrar, the address and the reason."
 
+      - alert: CadastreSearchSlow
+        expr: cadastre_search_outgrown == 1
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.instance }}: searches {{ $labels.what }} slowly, because they do not fit into its memory"
+          description: "The answers stay right. Raise memory_mb and restart it; see docs/operators/scale.md, \"Size the machines\"."
+
       - alert: CadastrePollQueueUnread
         expr: max by (job) (cadastre_poll_queue_longest) > 100000
         for: 15m

@@ -2,11 +2,17 @@ package search
 
 import (
 	"bytes"
+	"context"
 	"strings"
 
 	"cadastre/registry"
 	"cadastre/store"
 )
+
+// Prepare reads into memory what the next search would otherwise have to read first.
+func Prepare(ctx context.Context, st *store.Store) error {
+	return st.PrepareSearches(ctx, new(words).summarize)
+}
 
 // newSieve returns a sieve that lets through at least the contacts that the text finds in any of
 // their versions. Their addresses count as long as wantsPlaces is true.
