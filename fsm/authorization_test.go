@@ -287,6 +287,7 @@ func everyRightIsUsed(t *testing.T, attempts []attempt, cells [][]string) {
 		"lordn_step":       true, // in the tests of outbox/tmch
 		"lordn_decide":     true, // there too
 		"numbers_raise":    true, // in TestNumbersJump
+		"lost_time_hold":   true, // in TestLostSaleIsKeptForItsRegistrar
 		"webhook_progress": true, // in the tests of outbox/webhook
 		"zone_keys_adopt":  true, // in TestStoryKeysAreAdopted
 		// These succeed in the tests of console/portal, with the links of mails.

@@ -14,7 +14,7 @@ import (
 // addLevel adds a second level of .third.
 func (s scenario) addLevel(label string) {
 	s.t.Helper()
-	policy := strings.NewReplacer(`"name": "third"`, `"name": "`+label+`.third"`, `"T3"`, `"T`+strings.ToUpper(label)+`"`,
+	policy := strings.NewReplacer(`"third"`, `"`+label+`.third"`, `"T3"`, `"T`+strings.ToUpper(label)+`"`,
 		"a.nic.third", "a.nic."+label+".third").Replace(s.fileWith("tld_third.json {}"))
 	s.do("operator tld_put %s", policy)
 	s.do(`operator registrar_update {"id": "reg-a", "add_tlds": ["%s.third"]}`, label)

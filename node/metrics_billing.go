@@ -28,7 +28,7 @@ func newBillingDescs(desc func(name, help string, labels ...string) *prometheus.
 			"Names of direct customers that have waited too long for the books, among the first 100 requests.", "needs"),
 		withoutHolder: desc("billing_names_without_holder",
 			"Names of the house registrar that are due and have no holder to ask for payment, up to 1000."),
-		restoreHolds: desc("restore_held", "1 while a restore or a recovery holds back tokens, outbox, periods or billing, else 0.", "what"),
+		restoreHolds: desc("restore_held", "1 while a restore or a recovery holds back tokens, outbox, periods, billing, registrars or sales, else 0.", "what"),
 		stoppedPlans: desc("restore_stopped_plan", "1 for each plan that a restore or a recovery of the last seven days has stopped.", "plan"),
 		outages:      desc("outage_seconds", "Length of each of the five latest outages of the last seven days.", "from"),
 		skippedEntry: desc("skipped_entry", "Index of the last entry of the log that was skipped, until periods are resumed; else 0."),

@@ -36,12 +36,11 @@ const subjectFields = `
 // or report what a document has said.
 const unboundFields = `
 	DomainUpdate.remove_name_servers,remove_host_attributes RegistrarUpdate.remove_tlds,remove_thin_tlds CaseRelease.names
-	LostAccess.registrar LostSale.name,registrar LostTimeRelease.admitted_registrar,name,names_of_registrar
 	Undo.actor Case.id AuthProof.roid BillingBook.invoice RecoveredInvoice.number,corrects,undoes,payment_request,names`
 
 // plainFields name no object of the registry.
 const plainFields = `
-	VerifiedDeposit.id LostAccess.changes
+	VerifiedDeposit.id
 	PersonSet.openid_issuer,openid_subject Invitation.email APITokenCreate.label,networks PinnedCertificate.subject
 	RegistrarCreate.name,email,url,password_hash,currency,sources RegistrarPassword.password_hash,shown_hash
 	RegistrarUpdate.name,email,url,password_hash,deposit_reference,add_currencies,account_currency,add_sources,remove_sources

@@ -467,7 +467,7 @@ var exceptions = []exception{
 	},
 	{
 		name:   "deposit only counts",
-		reason: "Names that an application or an auction keeps are free in the rebuilt registry.",
+		reason: "Names that an application, an auction or a restore keeps are free in the rebuilt registry.",
 		page:   "reference/icann", section: "What a deposit holds",
 	},
 	{

@@ -52,9 +52,9 @@ func (b *books) runPeriods(e *event) {
 			p := &r.periods[kind]
 			if p.runs && (kind == toRenew || kind == toRestore) {
 				p.noteRequests(e, d)
-				if unable := b.lastUnable(e, d); !unable.IsZero() { // the week begins with the next daily look
-					p.most = max(p.most, unable.Add(day).Sub(e.was.now))
-				}
+			}
+			if unable := b.lastUnable(e, d); p.runs && kind != toAnswer && !unable.IsZero() { // at level 12, the week begins with the next daily look
+				p.most = max(p.most, unable.Add(day).Sub(e.was.now))
 			}
 			if !p.runs || e.was.isTimeStopped(d.TLD) {
 				continue
@@ -104,6 +104,10 @@ func (b *books) periods(e *event, t *touch) {
 	b.follow(e, t, toAnswer, isAskedFor(d), t.effects.has(sponsor) && b.isRequested(e, t.old, d) && !r.request.isAnswered, func() (time.Time, uint32) {
 		return d.Transfer.ActAt, cmp.Or(policy.TransferPendingDays, 5)
 	})
+	isRenewed := t.effects.has(term) && e.tx.FeatureLevel() >= registry.LevelStillExpiredIsTold
+	if isRenewed { // a name that is still expired gets a week for the next renewal
+		r.periods[toRenew].most = max(0, r.periods[toRenew].most)
+	}
 	if t.effects.has(sponsor) && t.effects.has(term) { // the new registrar of a name that is still expired gets its own time
 		r.periods[toRenew].runs = false
 	}
@@ -117,6 +121,7 @@ func (b *books) periods(e *event, t *touch) {
 	}
 	if t.effects.has(sponsor) && !b.lastUnable(e, t.old).IsZero() {
 		r.periods[toRestore].most = max(0, r.periods[toRestore].most)
+		r.periods[toReport].most = max(0, r.periods[toReport].most)
 	}
 	b.follow(e, t, toRenew, !d.ExpiryGraceEndsAt.IsZero(), e.verb == "tick" && t.effects.has(ends) && !isDeletedUnverified(e, t.old), func() (time.Time, uint32) {
 		return d.ExpiryGraceEndsAt, 0

@@ -227,7 +227,7 @@ func questions(old *store.ReadTx) (all []question) {
 		all = append(all, question{"DNS", string(name), func(tx *store.ReadTx) string {
 			return fmt.Sprint(zone.Content(withPermanentRedirects{withUsualTTLs{tx}}, tld, name, 1))
 		}})
-		if name.Parent() != tld.Name || allowed("deposit only counts", isAppliedFor(old, tld, name)) ||
+		if name.Parent() != tld.Name || allowed("deposit only counts", isAppliedFor(old, tld, name) || core.IsLostSale(old, name)) ||
 			allowed("variant of a name in a case", isVariantInCase(old, tld, name)) ||
 			allowed("IDN table has gone", isVariantByFormerTable(old, tld, name)) {
 			continue

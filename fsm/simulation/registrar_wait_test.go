@@ -43,8 +43,10 @@ func (b *books) registrarWait(e *event, t *touch) {
 	r := b.names[t.old.ROID]
 	hasExpired := isLiving(t.old) && t.effects.has(ends) && r.hasLapsed
 	isBeyondRestore := t.old.Phase == registry.PhaseRedemption && t.next.Phase == registry.PhasePendingDelete && !r.isPurgeOrdered &&
-		e.was.policyOf(t.old.Name).RedemptionDays > 0 && !e.tx.IsPurgeOrdered(t.next)
+		e.was.policyOf(t.old.Name).RedemptionDays > 0 && !e.tx.IsPurgeOrdered(t.next) && !t.old.IsDeletedByStaff
+	hasLostReport := t.old.Phase == registry.PhasePendingRestore && t.next.Phase == registry.PhaseRedemption &&
+		e.tx.FeatureLevel() >= registry.LevelWaitsUnchanged
 	unable := b.lastUnable(e, t.old)
-	b.require(e, (!hasExpired && !isBeyondRestore) || !e.is.now.Before(unable.Add(week)), registrarWaits,
+	b.require(e, (!hasExpired && !isBeyondRestore && !hasLostReport) || !e.is.now.Before(unable.Add(week)), registrarWaits,
 		"%s is lost, though its registrar could not renew it until %v", t.old.Name, unable)
 }

@@ -15,7 +15,7 @@ import (
 )
 
 // mostEmptyWorlds is how many worlds a short test plays, at most, to find one in which it has something to do.
-const mostEmptyWorlds = 8
+const mostEmptyWorlds = 24
 
 // TestRemovalWithNames ends random histories with the removal of their TLDs. The state must be
 // consistent after each tick, and other TLDs and the revenue must not notice.

@@ -65,7 +65,7 @@ func (o *objectCheck) term(object string, d *registry.Domain) {
 	switch isPaused := !d.PausedAt.IsZero(); {
 	case isPaused && !d.IsLockInForce():
 		o.problem(WrongStatus, object, "its periods stand still although nothing locks it")
-	case !isPaused && d.NextDueAt().IsZero():
+	case !isPaused && !d.WaitsForRegistrar && d.NextDueAt().IsZero():
 		o.problem(WrongStatus, object, "it has no date at which its term or its deletion ends")
 	}
 	if isDeleted && d.Transfer.IsPending() {
