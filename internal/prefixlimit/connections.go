@@ -17,6 +17,12 @@ func Client(addr netip.Addr) netip.Addr {
 	return addr
 }
 
+// Network returns the /24 or /48 around a client, and the zero prefix for the zero address.
+func Network(client netip.Addr) netip.Prefix {
+	_, wide := networksOf(client)
+	return wide
+}
+
 // Connections bounds the open connections of each client, and those of the network around it to eight times as many.
 // Clients on this machine are the operator's own and have no bound.
 type Connections struct {

@@ -1,0 +1,47 @@
+package places
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+	"net"
+	"time"
+)
+
+// MaxHandshakeBytes bounds what a client sends in a handshake, and so the memory that it can tie
+// up. Post-quantum keys and a long chain of certificates take a third of it.
+const MaxHandshakeBytes = 32 << 10
+
+// Handshake makes the server's side of a TLS handshake on the place's connection. Each step of the
+// client counts as a use of the place, and the pool notes a failure.
+func (place *Place) Handshake(ctx context.Context, raw net.Conn, config *tls.Config) (*tls.Conn, error) {
+	watched := &handshakeConn{Conn: raw, place: place}
+	conn := tls.Server(watched, config)
+	if err := conn.HandshakeContext(ctx); err != nil {
+		place.pool.NoteFailedHandshake(conn, err)
+		return nil, err
+	}
+	watched.isDone = true
+	return conn, nil
+}
+
+// handshakeConn watches what is read until the handshake is done.
+type handshakeConn struct {
+	net.Conn
+	place     *Place
+	readBytes int
+	isDone    bool
+}
+
+func (c *handshakeConn) Read(p []byte) (int, error) {
+	if c.isDone {
+		return c.Conn.Read(p)
+	}
+	if c.readBytes >= MaxHandshakeBytes {
+		return 0, fmt.Errorf("the handshake is longer than %d bytes", MaxHandshakeBytes)
+	}
+	n, err := c.Conn.Read(p[:min(len(p), MaxHandshakeBytes-c.readBytes)])
+	c.readBytes += n
+	c.place.Touch(time.Now())
+	return n, err
+}
