@@ -67,7 +67,7 @@ const (
 
 	defaultTCPIdle        = 10 * time.Second // as Knot; RFC 7766 section 6.2.3 asks for seconds
 	defaultTCPIO          = 2 * time.Second  // a client that takes longer for one message is stalling
-	defaultTCPConns       = 1000             // some 20 MB of buffers at most
+	DefaultTCPConns       = 1000             // for a node with ample memory
 	defaultTCPConnsClient = 32               // a resolver needs one or two
 	maxTCPConns           = 1 << 20
 )
@@ -99,7 +99,7 @@ func (c Config) withDefaults() (checked Config, addrs, addrsTLS []netip.AddrPort
 		c.TCPIOTimeout = defaultTCPIO
 	}
 	if c.MaxTCPConns == 0 {
-		c.MaxTCPConns = defaultTCPConns
+		c.MaxTCPConns = DefaultTCPConns
 	}
 	if c.MaxTCPConnsPerClient == 0 {
 		c.MaxTCPConnsPerClient = defaultTCPConnsClient

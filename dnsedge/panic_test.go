@@ -87,7 +87,7 @@ func TestPanicCostsOneStream(t *testing.T) {
 		if r, _, err := client.Exchange(q, s.Addrs()[0].String()); err == nil {
 			t.Errorf("a fault of the program is answered %v", r)
 		}
-		eventually(t, "the place is free again", func() bool { return s.places.count() == 0 })
+		eventually(t, "the place is free again", func() bool { return s.places.Count() == 0 })
 	}
 	if r := exchange(t, s, "tcp", newQuery("www.a.example", dns.TypeA)); len(r.Ns) != 2 {
 		t.Errorf("after the faults: %v", r)

@@ -99,7 +99,7 @@ func New(cfg Config) (*Server, error) {
 		requested:    addrs,
 		requestedTLS: addrsTLS,
 		log:          cfg.Logger,
-		places:       newTCPPlaces(cfg.MaxTCPConns, cfg.MaxTCPConnsPerClient),
+		places:       newTCPPlaces(cfg.MaxTCPConns, cfg.MaxTCPConnsPerClient, cfg.Logger),
 		loaded:       make(chan struct{}),
 		panics:       panics.New(cfg.Logger),
 	}
@@ -317,7 +317,7 @@ func (s *Server) followSource(ctx context.Context, retry time.Duration) {
 
 // Stats sums up the counters. It may be called at any time after Listen.
 func (s *Server) Stats() Stats {
-	st := Stats{RefreshFailures: s.refreshFailures.Load(), TCPConns: s.places.count(), TCPRejected: s.places.rejected.Load(), Panics: s.panics.Count()}
+	st := Stats{RefreshFailures: s.refreshFailures.Load(), TCPConns: s.places.Count(), TCPRejected: s.PortStats().Refused, Panics: s.panics.Count()}
 	if s.primary != nil {
 		st.Transfers = s.primary.snapshot()
 	}

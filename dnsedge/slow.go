@@ -215,9 +215,9 @@ func (p *slowPath) serveStream(ctx context.Context, t *tcpListener, c *tcpConn, 
 		}
 		return nil
 	}
-	t.server.places.beginAnswer(c.place)
+	c.place.Hold()
 	c.slow.Go(func() {
-		defer t.server.places.endAnswer(c.place)
+		defer c.place.Release()
 		defer func() { <-c.free }()
 		defer p.streams.release(client)
 		defer p.answered.Add(1)

@@ -20,13 +20,10 @@ const (
 var errClientGone = errors.New("the client is gone or does not read")
 
 // secure makes the handshake of DNS over TLS (RFC 7858). It returns nil if that fails.
-func secure(ctx context.Context, conn *net.TCPConn, cfg *tls.Config) *tls.Conn {
-	secured := tls.Server(conn, cfg)
+func secure(ctx context.Context, conn *net.TCPConn, place *tcpPlace, cfg *tls.Config) *tls.Conn {
 	ctx, cancel := context.WithTimeout(ctx, tlsHandshakeTimeout)
 	defer cancel()
-	if err := secured.HandshakeContext(ctx); err != nil {
-		return nil
-	}
+	secured, _ := place.Handshake(ctx, conn, cfg) // the pool notes a failure
 	return secured
 }
 

@@ -63,9 +63,8 @@ func (t *tcpListener) serve(ctx context.Context) error {
 			_ = pause.For(ctx, acceptPause) // the loop sees the end of ctx
 			continue
 		}
-		place := &tcpPlace{conn: conn}
-		if !t.admit(place, streamAddr(conn).Addr()) {
-			t.server.places.leave(place)
+		place := t.admit(conn)
+		if place == nil {
 			_ = conn.Close()
 			continue
 		}
@@ -77,19 +76,18 @@ func (t *tcpListener) serve(ctx context.Context) error {
 	}
 }
 
-// admit looks at the client's share first, so that a client beyond it pushes nobody out. The client
-// behind a proxy is known only later, from the header.
-func (t *tcpListener) admit(place *tcpPlace, from netip.Addr) bool {
-	if !t.server.proxies.trust(from) && !t.server.claim(place, from) {
-		return false
+// admit returns nil if the connection gets no place. The client behind a proxy is known only later,
+// from the header.
+func (t *tcpListener) admit(conn *net.TCPConn) *tcpPlace {
+	from := streamAddr(conn).Addr()
+	if t.server.proxies.trust(from) {
+		return t.server.places.enter(conn, netip.Addr{}, false)
 	}
-	return t.server.places.enter(place)
+	return t.server.places.enter(conn, from, t.server.isSecondary(from))
 }
 
-// claim counts a connection for its client.
-func (s *Server) claim(place *tcpPlace, client netip.Addr) bool {
-	isSecondary := s.primary != nil && s.primary.access.Load().notifier.hasSecondaryAt(client)
-	return s.places.claim(place, client, isSecondary)
+func (s *Server) isSecondary(client netip.Addr) bool {
+	return s.primary != nil && s.primary.access.Load().notifier.hasSecondaryAt(client)
 }
 
 func (t *tcpListener) idleTimeout() time.Duration {

@@ -52,7 +52,7 @@ func (t *tcpListener) serveConn(ctx context.Context, raw *net.TCPConn, place *tc
 		if client, ok = t.server.proxies.acceptStream(raw, client, t.server.cfg.TCPIOTimeout); !ok {
 			return
 		}
-		if !t.server.claim(place, client.Addr()) {
+		if !t.server.places.assign(place, client.Addr(), t.server.isSecondary(client.Addr())) {
 			return
 		}
 	}
@@ -60,7 +60,7 @@ func (t *tcpListener) serveConn(ctx context.Context, raw *net.TCPConn, place *tc
 	c := &tcpConn{conn: raw, raw: raw, place: place, client: client, in: make([]byte, tcpPrefix+maxTCPQueryOctets), free: make(chan struct{}, maxSlowPerConn)}
 	c.from = Client{Transport: TCP, Addr: client.Addr().WithZone("")}
 	if t.tls != nil {
-		secured := secure(ctx, raw, t.tls)
+		secured := secure(ctx, raw, place, t.tls)
 		if secured == nil {
 			t.counters.failed.Add(1)
 			return
@@ -149,7 +149,7 @@ func (t *tcpListener) answerBuffered(ctx context.Context, c *tcpConn) (goesOn bo
 	defer t.server.panics.Catch(nil, "client", c.client)
 	view := t.server.view.Load()
 	now := time.Now()
-	c.place.usedAt.Store(now.UnixNano())
+	c.place.Touch(now)
 	c.from.Now = uint32(now.Unix())
 	c.from.KeepaliveDeciseconds = uint16(min(t.idleTimeout()/(100*time.Millisecond), math.MaxUint16))
 	c.out = c.out[:0]
