@@ -83,7 +83,7 @@ func TestWrongCertificateIsRefusedInTheHandshake(t *testing.T) {
 	}
 	h.login(t, registrarA, passwordA)
 	h.stop()
-	if got := strings.Count(log.String(), "epp handshake refused"); got != 4 {
+	if got := strings.Count(log.String(), "handshake failed") + strings.Count(log.String(), "client certificate refused"); got != 4 {
 		t.Errorf("%d refusals in the log, want one for each of 4:\n%s", got, log.String())
 	}
 }
@@ -129,7 +129,7 @@ func TestGarbageOnThePort(t *testing.T) {
 	}
 	h.login(t, registrarA, passwordA)
 	h.stop()
-	if got := strings.Count(log.String(), "epp handshake refused"); got != 1 {
+	if got := strings.Count(log.String(), "handshake failed"); got != 1 {
 		t.Errorf("%d lines in the log, want 1:\n%s", got, log.String())
 	}
 }
@@ -200,7 +200,7 @@ func TestAFrameThatTricklesInIsCutOff(t *testing.T) {
 func TestConnectionsAreLimited(t *testing.T) {
 	var log syncBuffer
 	h := newHarness(t, Limits{Connections: 2}, &log)
-	first, second := h.dial(t, registrarA), h.dial(t, registrarA)
+	first, second := h.login(t, registrarA, passwordA), h.login(t, registrarA, passwordA)
 	for range 3 {
 		conn := rawDial(t, h)
 		if _, err := io.ReadAll(conn); err != nil {
@@ -218,11 +218,20 @@ func TestConnectionsAreLimited(t *testing.T) {
 		_, err = eppxml.ReadFrame(c.conn, eppxml.MaxResponseFrame)
 		return err == nil
 	})
-	second.want(codeOK, loginFrame(registrarA, passwordA))
+	second.want(codeOK, checkFrame("a.example"))
 	h.stop()
 	if got := strings.Count(log.String(), "over the limit refused"); got != 1 {
 		t.Errorf("%d lines in the log, want 1 for the flood", got)
 	}
+}
+
+func TestAConnectionGivesWayUntilItLogsIn(t *testing.T) {
+	h := newHarness(t, Limits{Connections: 2}, io.Discard)
+	session := h.login(t, registrarA, passwordA)
+	greeted := h.dial(t, registrarB)
+	h.login(t, registrarA, passwordA)
+	greeted.wantClosed()
+	session.want(codeOK, checkFrame("a.example"))
 }
 
 func TestPortInUseIsOneClearError(t *testing.T) {

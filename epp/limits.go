@@ -8,7 +8,8 @@ import (
 
 // Limits bounds what clients can take from the server. A zero field stands for its default.
 type Limits struct {
-	// Connections bounds open connections, those in the TLS handshake included.
+	// Connections bounds open connections, those in the TLS handshake included. When all are
+	// taken, one that has not logged in gives way.
 	Connections int
 	// ConnectionsPerAddress bounds those of one IPv4 address or IPv6 /64. It does not apply
 	// to loopback.
@@ -43,9 +44,14 @@ type Limits struct {
 }
 
 const (
-	defaultConnections           = 5000 // at some 60 KiB each well below half a gigabyte
-	defaultConnectionsPerAddress = 200  // registrars run a few dozen sessions from one gateway
-	defaultSessionsPerRegistrar  = 1000 // a fifth of the node: one registrar cannot lock the others out
+	// MaxConnections is the default of Limits.Connections, for a node with ample memory.
+	MaxConnections = 5000
+	// sessionsDivisor gives one registrar a fifth of the connections, so that it cannot lock the
+	// others out.
+	sessionsDivisor = 5
+
+	defaultConnectionsPerAddress = 200 // registrars run a few dozen sessions from one gateway
+	defaultSessionsPerRegistrar  = MaxConnections / sessionsDivisor
 	defaultCommandsPerSession    = 1_000_000
 	defaultFrameBytes            = 64 << 10 // what the codec decodes at most
 
@@ -66,9 +72,12 @@ const (
 	maxHostsOctets = 900_000
 	// acceptPause lets descriptors come free when there are none left.
 	acceptPause = 50 * time.Millisecond
-	// refusalLogEvery keeps a flood of refused connections from flooding the log.
-	refusalLogEvery = 10 * time.Second
 )
+
+// DeriveLimits returns the limits of a port with so many connections.
+func DeriveLimits(connections int) Limits {
+	return Limits{Connections: connections, SessionsPerRegistrar: connections / sessionsDivisor}
+}
 
 // defaultPasswordChecks leaves half of the cores to commands. Each check takes 19 MiB and a core for tens of milliseconds.
 func defaultPasswordChecks() int { return min(max(2, runtime.GOMAXPROCS(0)/2), 8) }
@@ -78,7 +87,7 @@ func (l Limits) withDefaults() (Limits, error) {
 		field    *int
 		fallback int
 	}{
-		{&l.Connections, defaultConnections},
+		{&l.Connections, MaxConnections},
 		{&l.ConnectionsPerAddress, defaultConnectionsPerAddress},
 		{&l.SessionsPerRegistrar, defaultSessionsPerRegistrar},
 		{&l.PasswordChecks, defaultPasswordChecks()},

@@ -15,6 +15,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/panics"
 	"cadastre/internal/pause"
+	"cadastre/internal/places"
 	"cadastre/internal/prefixlimit"
 	"cadastre/internal/ratequeue"
 	"cadastre/query/meter"
@@ -76,13 +77,14 @@ type Config struct {
 
 // Server answers EPP clients.
 type Server struct {
-	cfg       Config
-	log       *slog.Logger
-	trids     *trids
-	slots     *slots
-	throttle  *throttle
-	rates     ratequeue.Queues[rateKey]
-	passwords *passwordChecks
+	cfg         Config
+	log         *slog.Logger
+	trids       *trids
+	connections *places.Pool
+	slots       *slots
+	throttle    *throttle
+	rates       ratequeue.Queues[rateKey]
+	passwords   *passwordChecks
 	// isTrial is set for the server of one trial; see Try.
 	isTrial bool
 
@@ -93,8 +95,6 @@ type Server struct {
 	commands      commandStats
 	activities    activities
 	panics        *panics.Guard
-	refused       atomic.Uint64 // connections over a limit since the last log line
-	refusedLogged atomic.Int64  // when that line was written, Unix nanoseconds
 }
 
 // New checks the configuration. It opens and starts nothing.
@@ -129,13 +129,14 @@ func NewWithoutPort(cfg Config) (*Server, error) {
 		return nil, err
 	}
 	return &Server{
-		cfg:       cfg,
-		log:       cfg.Logger,
-		trids:     newTRIDs(cfg.NodeID, cfg.BootEpoch),
-		slots:     newSlots(cfg.Limits),
-		throttle:  newThrottle(),
-		passwords: passwords,
-		panics:    panics.New(cfg.Logger),
+		cfg:         cfg,
+		log:         cfg.Logger,
+		trids:       newTRIDs(cfg.NodeID, cfg.BootEpoch),
+		connections: places.New(cfg.Limits.Connections, cfg.Limits.ConnectionsPerAddress, cfg.Logger),
+		slots:       newSlots(cfg.Limits),
+		throttle:    newThrottle(),
+		passwords:   passwords,
+		panics:      panics.New(cfg.Logger),
 	}, nil
 }
 
@@ -206,42 +207,45 @@ func (s *Server) accept(serving, working context.Context, sessions *sync.WaitGro
 			continue
 		}
 		client := prefixlimit.Client(addressOf(conn.RemoteAddr()))
-		if !s.slots.takeConnection(client) {
+		place := s.connections.Enter(client, conn)
+		if place == nil {
 			_ = conn.Close() // nothing was said yet
-			s.noteRefused(client)
 			continue
 		}
 		sessions.Go(func() {
-			defer s.slots.releaseConnection(client)
+			defer place.Leave()
 			defer s.panics.Catch(nil, "remote", conn.RemoteAddr().String()) // the client asks again what became of its command
-			s.serve(serving, working, conn, client)
+			s.serve(serving, working, conn, client, place)
 		})
 	}
 }
 
 // serve runs one connection: the handshake, in which a wrong certificate is refused before
 // a byte of EPP is read, and the session.
-func (s *Server) serve(serving, working context.Context, raw net.Conn, client netip.Addr) {
-	log := s.log.With("remote", raw.RemoteAddr().String())
-	conn := tls.Server(raw, s.cfg.TLS)
-	defer func() { _ = conn.Close() }() // the session has said what it had to say
-	defer context.AfterFunc(working, func() { _ = raw.Close() })()
+func (s *Server) serve(serving, working context.Context, raw net.Conn, client netip.Addr, place *places.Place) {
+	hangUp := func() { _ = raw.Close() } // nothing is left to send
+	defer hangUp()
+	defer context.AfterFunc(working, hangUp)()
 	handshake, cancel := context.WithTimeout(serving, s.cfg.Limits.HandshakeTimeout)
-	err := conn.HandshakeContext(handshake)
+	conn, err := place.Handshake(handshake, raw, s.cfg.TLS)
 	cancel()
 	if err != nil {
-		log.Info("epp handshake refused", "error", err)
-		return
+		return // the pool has noted it
 	}
+	defer func() { _ = conn.Close() }() // the session has said what it had to say
 	registrarID, fingerprint, err := s.cfg.Identify(conn.ConnectionState())
 	if err != nil {
-		log.Info("epp certificate refused", "error", err)
+		s.connections.NoteFailedHandshake(conn, err)
 		return
 	}
-	if newSession(s, conn, log, client, registrarID, fingerprint).run(serving, working) {
+	log := s.log.With("remote", raw.RemoteAddr().String())
+	if newSession(s, conn, log, client, registrarID, fingerprint).run(serving, working, place) {
 		linger(serving, conn, raw, client)
 	}
 }
+
+// PortStats returns the counters of the connections.
+func (s *Server) PortStats() places.Stats { return s.connections.Stats() }
 
 // Stats is what a server has done and does now.
 type Stats struct {
@@ -255,17 +259,8 @@ type Stats struct {
 
 // Stats returns the numbers of the server.
 func (s *Server) Stats() Stats {
-	connections, sessions := s.slots.counts()
-	return Stats{Connections: connections, Sessions: sessions, LoginsRefused: s.loginsRefused.Load(), RateRefused: s.rateRefused.Load(), Commands: s.commands.snapshot(), Panics: s.panics.Count()}
-}
-
-// noteRefused logs connections over a limit, many of them in one line.
-func (s *Server) noteRefused(client netip.Addr) {
-	count := s.refused.Add(1)
-	now, last := time.Now().UnixNano(), s.refusedLogged.Load()
-	if now-last < int64(refusalLogEvery) || !s.refusedLogged.CompareAndSwap(last, now) {
-		return
+	return Stats{
+		Connections: s.connections.Count(), Sessions: s.slots.countSessions(),
+		LoginsRefused: s.loginsRefused.Load(), RateRefused: s.rateRefused.Load(), Commands: s.commands.snapshot(), Panics: s.panics.Count(),
 	}
-	s.refused.Store(0)
-	s.log.Warn("epp connections over the limit refused", "count", count, "last_remote", client.String())
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"cadastre/epp/eppxml"
+	"cadastre/internal/places"
 	"cadastre/registry"
 )
 
@@ -57,10 +58,11 @@ func newSession(s *Server, conn *tls.Conn, log *slog.Logger, client netip.Addr, 
 // run greets and answers frames in order until the session ends. Waiting for a frame ends
 // with serving, the work on a command with working. It says whether the client was told why it
 // ended, and may still be sending.
-func (s *session) run(serving, working context.Context) (told bool) {
+func (s *session) run(serving, working context.Context, place *places.Place) (told bool) {
 	defer func() {
 		if s.registrar != "" {
 			s.server.slots.releaseSession(s.registrar)
+			place.Release()
 		}
 	}()
 	wake := context.AfterFunc(serving, func() { _ = s.frames.conn.SetReadDeadline(time.Unix(1, 0)) })
@@ -75,7 +77,7 @@ func (s *session) run(serving, working context.Context) (told bool) {
 			return s.farewell(serving, err)
 		}
 		s.commands++
-		response, goOn := s.answer(working, frame)
+		response, goOn := s.answerInPlace(working, frame, place)
 		if err := s.frames.write(response); err != nil {
 			s.log.Info("epp session ended", "registrar", string(s.registrar), "error", err)
 			return false
@@ -84,6 +86,19 @@ func (s *session) run(serving, working context.Context) (told bool) {
 			return true
 		}
 	}
+}
+
+// answerInPlace holds the connection's place while a frame is answered. After a login, the hold
+// lasts until the session ends.
+func (s *session) answerInPlace(working context.Context, frame []byte, place *places.Place) (response []byte, goOn bool) {
+	if s.registrar == "" {
+		place.Hold()
+	}
+	response, goOn = s.answer(working, frame)
+	if s.registrar == "" {
+		place.Release()
+	}
+	return response, goOn
 }
 
 // deadline is when the next frame must have begun.

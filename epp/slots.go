@@ -5,22 +5,19 @@ import (
 	"net/netip"
 	"sync"
 
-	"cadastre/internal/prefixlimit"
 	"cadastre/registry"
 )
 
-// slots counts connections and sessions against their limits.
+// slots counts the sessions of each registrar against their limit.
 type slots struct {
 	limits Limits
 
 	mu          sync.Mutex // guards what follows
-	total       int
-	byAddress   *prefixlimit.Connections
 	byRegistrar map[registry.RegistrarID]int
 }
 
 func newSlots(limits Limits) *slots {
-	return &slots{limits: limits, byAddress: prefixlimit.NewConnections(limits.ConnectionsPerAddress), byRegistrar: map[registry.RegistrarID]int{}}
+	return &slots{limits: limits, byRegistrar: map[registry.RegistrarID]int{}}
 }
 
 // addressOf returns the address of the other end.
@@ -30,23 +27,6 @@ func addressOf(remote net.Addr) netip.Addr {
 		return netip.Addr{}
 	}
 	return tcp.AddrPort().Addr().Unmap().WithZone("")
-}
-
-func (s *slots) takeConnection(client netip.Addr) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.total >= s.limits.Connections || !s.byAddress.Enter(client) {
-		return false
-	}
-	s.total++
-	return true
-}
-
-func (s *slots) releaseConnection(client netip.Addr) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.total--
-	s.byAddress.Leave(client)
 }
 
 func (s *slots) takeSession(registrar registry.RegistrarID) bool {
@@ -59,14 +39,13 @@ func (s *slots) takeSession(registrar registry.RegistrarID) bool {
 	return true
 }
 
-// counts returns the open connections and the logged-in sessions.
-func (s *slots) counts() (connections, sessions int) {
+func (s *slots) countSessions() (sessions int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, n := range s.byRegistrar {
 		sessions += n
 	}
-	return s.total, sessions
+	return sessions
 }
 
 func (s *slots) releaseSession(registrar registry.RegistrarID) {

@@ -2,7 +2,6 @@ package epp
 
 import (
 	"bytes"
-	"net/netip"
 	"strings"
 	"testing"
 
@@ -57,37 +56,6 @@ func TestTransactionIdentifiers(t *testing.T) {
 	got := logTRID(&fsmpb.Result{Term: 1<<64 - 1, Index: 1<<64 - 1, Position: 1<<32 - 1})
 	if len(got) > 64 {
 		t.Errorf("%q is too long", got)
-	}
-}
-
-func TestSlots(t *testing.T) {
-	s := newSlots(Limits{Connections: 4, ConnectionsPerAddress: 2, SessionsPerRegistrar: 1})
-	client, loopback := netip.MustParseAddr("192.0.2.1"), netip.MustParseAddr("127.0.0.1")
-	for i, want := range []bool{true, true, false} {
-		if got := s.takeConnection(client); got != want {
-			t.Errorf("connection %d of an address: %t", i+1, got)
-		}
-	}
-	for i, want := range []bool{true, true, false} { // two are left of the total
-		if got := s.takeConnection(loopback); got != want {
-			t.Errorf("connection %d of loopback: %t", i+1, got)
-		}
-	}
-	s.releaseConnection(client)
-	if !s.takeConnection(loopback) {
-		t.Error("a slot was not given back")
-	}
-}
-
-func TestSlotsOfOneNetwork(t *testing.T) {
-	s, taken := newSlots(Limits{Connections: 100, ConnectionsPerAddress: 2}), 0
-	for i := range byte(100) {
-		if s.takeConnection(netip.AddrFrom4([4]byte{192, 0, 2, i})) {
-			taken++
-		}
-	}
-	if taken != 16 || !s.takeConnection(netip.MustParseAddr("198.51.100.1")) {
-		t.Errorf("one network has %d connections, want eight times those of an address, and room for others", taken)
 	}
 }
 

@@ -12,15 +12,17 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/internal/pause"
+	"cadastre/internal/places"
 	"cadastre/registry"
 	"cadastre/store"
 )
 
 const (
 	// maxSessions limits the connections to one test registry, and is enough to try out a
-	// connection pool. maxHandshakes is the number of further connections allowed for clients that
-	// are not identified yet.
-	maxSessions, maxHandshakes = 10, 256
+	// connection pool.
+	maxSessions = 10
+	// MaxHandshakes is the default of Config.Handshakes, for a node with ample memory.
+	MaxHandshakes = 256
 	// maxConnectionsOfClient keeps one unidentified client, or its network, from using up those
 	// connections.
 	maxConnectionsOfClient = 2 * maxSessions
@@ -58,47 +60,37 @@ func (sup *Supervisor) accept(ctx context.Context, listener net.Listener, work *
 			continue
 		}
 		hangUp := func() { _ = raw.Close() } // nothing is left to send
-		leave, hasCapacity := sup.enter(sourceAddr(raw))
-		if !hasCapacity {
+		place := sup.connections.Enter(sourceAddr(raw), raw)
+		if place == nil {
 			hangUp()
 			continue
 		}
 		work.Go(func() {
-			defer leave()
+			defer place.Leave()
 			defer hangUp()
 			defer context.AfterFunc(ctx, hangUp)()
-			conn := tls.Server(raw, sup.cfg.TLS)
-			if refused, isRefusal := errors.AsType[*registry.Error](sup.serve(ctx, conn)); isRefusal {
+			handshake, cancel := context.WithTimeout(ctx, handshakeTimeout)
+			conn, err := place.Handshake(handshake, raw, sup.cfg.TLS)
+			cancel()
+			if err != nil {
+				return // the pool has noted it
+			}
+			if refused, isRefusal := errors.AsType[*registry.Error](sup.serve(ctx, conn, place)); isRefusal {
 				_ = send(conn, farewell(refused.Reason)) // the client may have gone
 			}
 		})
 	}
 }
 
-// enter reserves a slot for a connection, unless all slots are taken or the client has reached its
-// limit. leave releases the slot.
-func (sup *Supervisor) enter(client netip.Addr) (leave func(), hasCapacity bool) {
-	if !sup.shares.Enter(client) {
-		return nil, false
-	}
-	select {
-	case sup.connections <- struct{}{}:
-		return func() { <-sup.connections; sup.shares.Leave(client) }, true
-	default:
-		sup.shares.Leave(client)
-		return nil, false
-	}
-}
+// PortStats returns the counters of the connections.
+func (sup *Supervisor) PortStats() places.Stats { return sup.connections.Stats() }
 
 func sourceAddr(conn net.Conn) netip.Addr {
 	return conn.RemoteAddr().(*net.TCPAddr).AddrPort().Addr().Unmap().WithZone("")
 }
 
 // serve passes frames between a client and its test registry.
-func (sup *Supervisor) serve(ctx context.Context, conn *tls.Conn) error {
-	if err := errors.Join(conn.SetDeadline(time.Now().Add(handshakeTimeout)), conn.HandshakeContext(ctx)); err != nil {
-		return err
-	}
+func (sup *Supervisor) serve(ctx context.Context, conn *tls.Conn, place *places.Place) error {
 	id, err := sup.admit(conn)
 	if err != nil {
 		return err
@@ -108,6 +100,8 @@ func (sup *Supervisor) serve(ctx context.Context, conn *tls.Conn) error {
 	if t.sessions.Add(1) > maxSessions {
 		return refuse(registry.CodeOverloaded, "a test registry takes %d connections", maxSessions)
 	}
+	place.Hold()
+	defer place.Release()
 	req := &request{Session: sup.lastSession.Add(1)}
 	defer sup.endSession(ctx, t, req.Session)
 	for {

@@ -1,6 +1,7 @@
 package sandbox
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/tls"
@@ -20,7 +21,7 @@ import (
 	"time"
 
 	"cadastre/internal/pause"
-	"cadastre/internal/prefixlimit"
+	"cadastre/internal/places"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -46,6 +47,9 @@ type Config struct {
 	MaxRunning int
 	Host       string
 	FirstPort  int
+	// Handshakes is the number of connections beyond the sessions, for clients that are not
+	// identified yet.
+	Handshakes int
 	// TLS and Identify are the real EPP server's, and State is the real registry.
 	TLS      *tls.Config
 	Identify func(tls.ConnectionState) (registrarID string, fingerprintSHA256 []byte, err error)
@@ -62,11 +66,10 @@ type Config struct {
 type Supervisor struct {
 	cfg       Config
 	listeners []net.Listener
-	// running and connections are semaphores, with a slot for each process and for each client
-	// connection.
-	running, connections chan struct{}
-	shares               *prefixlimit.Connections
-	lastSession          atomic.Uint64
+	// running is a semaphore, with a slot for each process.
+	running     chan struct{}
+	connections *places.Pool
+	lastSession atomic.Uint64
 
 	mu        sync.Mutex
 	instances map[registry.RegistrarID]*instance // guarded by mu; of real registrars only
@@ -84,9 +87,10 @@ type instance struct {
 
 // NewSupervisor returns a Supervisor. It opens no port and starts no process.
 func NewSupervisor(cfg Config) *Supervisor {
+	connections := cmp.Or(cfg.Handshakes, MaxHandshakes) + cfg.MaxRunning*maxSessions
 	return &Supervisor{
-		cfg: cfg, instances: map[registry.RegistrarID]*instance{}, shares: prefixlimit.NewConnections(maxConnectionsOfClient),
-		running: make(chan struct{}, cfg.MaxRunning), connections: make(chan struct{}, maxHandshakes+cfg.MaxRunning*maxSessions),
+		cfg: cfg, instances: map[registry.RegistrarID]*instance{},
+		running: make(chan struct{}, cfg.MaxRunning), connections: places.New(connections, maxConnectionsOfClient, cfg.Logger),
 	}
 }
 

@@ -126,18 +126,16 @@ func TestRegistryEndsAtItsMemoryBoundAndLosesNothing(t *testing.T) {
 }
 
 func TestOneNetworkLeavesRoomForOthers(t *testing.T) {
-	k := NewSupervisor(Config{MaxRunning: 1})
-	var taken []func()
+	k := NewSupervisor(Config{MaxRunning: 1, Logger: slog.New(slog.DiscardHandler)})
+	first := k.connections.Enter(netip.MustParseAddr("192.0.2.0"), nil)
 	for i := range 1000 {
-		if leave, hasRoom := k.enter(netip.AddrFrom4([4]byte{192, 0, 2, byte(i)})); hasRoom {
-			taken = append(taken, leave)
-		}
+		k.connections.Enter(netip.AddrFrom4([4]byte{192, 0, 2, byte(i)}), nil)
 	}
-	if _, hasRoom := k.enter(netip.MustParseAddr("198.51.100.1")); !hasRoom {
+	if k.connections.Count() >= MaxHandshakes || k.connections.Enter(netip.MustParseAddr("198.51.100.1"), nil) == nil {
 		t.Error("one network has taken all places")
 	}
-	taken[0]()
-	if _, hasRoom := k.enter(netip.MustParseAddr("192.0.2.0")); !hasRoom {
+	first.Leave()
+	if k.connections.Enter(netip.MustParseAddr("192.0.2.0"), nil) == nil {
 		t.Error("a place was not given back")
 	}
 }
