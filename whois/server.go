@@ -6,6 +6,7 @@ package whois
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,6 +21,7 @@ import (
 
 	"cadastre/internal/panics"
 	"cadastre/internal/pause"
+	"cadastre/internal/places"
 	"cadastre/internal/prefixlimit"
 	"cadastre/query/meter"
 	"cadastre/registry"
@@ -29,7 +31,6 @@ import (
 // Bounds of the service: a query is one short line, answered and closed.
 const (
 	maxQueryOctets    = 512 // longest name with a keyword, and room
-	maxConnections    = 512 // of those who have not sent a query yet, and as many of those who read slowly; others are turned away
 	maxPerClient      = 32  // so that one cannot take all of them
 	readTimeout       = 5 * time.Second
 	writeTimeout      = 5 * time.Second
@@ -37,6 +38,9 @@ const (
 	acceptors         = 4                     // so many queries can wait for the disk before others wait with them
 	discardAfterReply = 4 << 10               // octets read after the query so that close sends no reset
 )
+
+// MaxConnections bounds the connections that cannot be answered at once, on a node with ample memory.
+const MaxConnections = 512
 
 // viewer opens a consistent view of this node's applied state.
 type viewer interface {
@@ -52,6 +56,8 @@ type Config struct {
 	Meter *meter.Meter
 	// Limit is how often a client may ask.
 	Limit prefixlimit.Config
+	// Connections bounds those that cannot be answered at once; 0 stands for MaxConnections.
+	Connections int
 	// Now is this machine's clock; nil stands for time.Now.
 	Now func() time.Time
 }
@@ -75,8 +81,8 @@ type Server struct {
 	port    *port
 	limiter *prefixlimit.Limiter
 
-	shares *prefixlimit.Connections
-	panics *panics.Guard
+	connections *places.Pool
+	panics      *panics.Guard
 
 	queries, refused, limited, availability atomic.Uint64
 }
@@ -86,7 +92,8 @@ func New(cfg Config) *Server {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	return &Server{cfg: cfg, limiter: prefixlimit.New(cfg.Limit), shares: prefixlimit.NewConnections(maxPerClient), panics: panics.New(cfg.Logger)}
+	connections := places.New(cmp.Or(cfg.Connections, MaxConnections), maxPerClient, cfg.Logger)
+	return &Server{cfg: cfg, limiter: prefixlimit.New(cfg.Limit), connections: connections, panics: panics.New(cfg.Logger)}
 }
 
 // Listen takes the port.
@@ -103,6 +110,9 @@ func (s *Server) Addr() net.Addr { return s.port.addr }
 // SetLimit changes what clients may ask from now on.
 func (s *Server) SetLimit(limit prefixlimit.Config) { s.limiter.Set(limit) }
 
+// PortStats returns the counters of the connections.
+func (s *Server) PortStats() places.Stats { return s.connections.Stats() }
+
 // Stats returns the counters.
 func (s *Server) Stats() Stats {
 	return Stats{Queries: s.queries.Load(), Refused: s.refused.Load(), Limited: s.limited.Load(), Availability: s.availability.Load(), Crawlers: s.limiter.CrawlersSeen(), Panics: s.panics.Count()}
@@ -115,19 +125,18 @@ func (s *Server) Run(ctx context.Context) error {
 	var running sync.WaitGroup
 	defer running.Wait()
 	running.Go(func() { s.limiter.Watch(ctx, s.cfg.Logger) })
-	waiting, reading := make(chan struct{}, maxConnections), make(chan struct{}, maxConnections)
 	for range acceptors {
 		accept, err := s.acceptor()
 		if err != nil {
 			return fmt.Errorf("accept for WHOIS: %w", err)
 		}
-		running.Go(func() { s.accept(ctx, accept, waiting, reading, &running) })
+		running.Go(func() { s.accept(ctx, accept, &running) })
 	}
 	return nil
 }
 
 // accept serves connections, each on its own, until the port is closed.
-func (s *Server) accept(ctx context.Context, next func() (*query, error), waiting, reading chan struct{}, running *sync.WaitGroup) {
+func (s *Server) accept(ctx context.Context, next func() (*query, error), running *sync.WaitGroup) {
 	for {
 		q, err := next()
 		if err != nil {
@@ -138,18 +147,13 @@ func (s *Server) accept(ctx context.Context, next func() (*query, error), waitin
 			_ = pause.For(ctx, acceptRetryDelay) // the loop sees the end of ctx
 			continue
 		}
-		slots := waiting
-		if len(q.unsent) > 0 {
-			slots = reading
-		}
-		select {
-		case slots <- struct{}{}:
-		default: // nobody who has asked waits behind those who have not, nor behind those who do not read
-			s.refuse(q, "% Too many connections; try again later.\r\n")
+		q.place = s.connections.Enter(addressOf(q.conn), q.conn)
+		if q.place == nil {
+			s.refuse(q)
 			continue
 		}
 		running.Go(func() {
-			defer func() { <-slots }()
+			defer q.place.Leave()
 			defer s.panics.Catch(nil)
 			s.serve(ctx, q)
 		})
@@ -159,14 +163,15 @@ func (s *Server) accept(ctx context.Context, next func() (*query, error), waitin
 // query is a connection with what was read of its query, or what is still to be sent of the answer.
 type query struct {
 	conn         net.Conn
+	place        *places.Place
 	read, unsent []byte
 }
 
 // refuse turns a connection away, and says why unless an answer is on its way.
-func (s *Server) refuse(q *query, why string) {
+func (s *Server) refuse(q *query) {
 	s.refused.Add(1)
 	if len(q.unsent) == 0 {
-		s.write(q.conn, []byte(why)) // the first that is sent, so that nobody waits
+		s.write(q.conn, []byte("% Too many connections; try again later.\r\n")) // the first that is sent, so that nobody waits
 	}
 	_ = q.conn.Close() // there is nothing more to say
 }
@@ -174,14 +179,9 @@ func (s *Server) refuse(q *query, why string) {
 // serve answers one connection: one line in, one answer out. A client that has not asked when ctx is done is left.
 func (s *Server) serve(ctx context.Context, q *query) {
 	conn := q.conn
-	client := addressOf(conn)
-	if !s.shares.Enter(client) {
-		s.refuse(q, "% Too many connections from your network; try again later.\r\n")
-		return
-	}
-	defer s.shares.Leave(client)
 	defer func() { _ = conn.Close() }() // the answer was written or the client is gone
 	if len(q.unsent) > 0 {
+		q.place.Hold()
 		s.write(conn, q.unsent)
 		return
 	}
@@ -199,7 +199,9 @@ func (s *Server) serve(ctx context.Context, q *query) {
 		s.refused.Add(1)
 		return
 	default:
-		s.write(conn, s.limitedAnswer(client, line))
+		q.place.Hold()
+		s.write(conn, s.limitedAnswer(addressOf(conn), line))
+		q.place.Release()
 	}
 	if tcp, ok := conn.(*net.TCPConn); ok && tcp.CloseWrite() == nil {
 		_, _ = io.CopyN(io.Discard, conn, discardAfterReply) // best effort, see the constant
