@@ -60,6 +60,7 @@ func (c *call) serve() (err error) {
 		return err
 	}
 	defer leave()
+	webserver.KeepPlace(c.r)
 	if err := c.authorize(); err != nil {
 		return err
 	}

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"cadastre/internal/webserver"
 )
 
 const (
@@ -41,6 +43,9 @@ func (req *request) readForm(maxBytes int64) error {
 	}
 	if _, isTooLarge := errors.AsType[*http.MaxBytesError](err); isTooLarge {
 		return errTooLarge()
+	}
+	if errors.Is(err, webserver.ErrTooManyForms) {
+		return errTooManyPages()
 	}
 	if err != nil {
 		return invalid("", "The address or the form cannot be read")

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/internal/prefixlimit"
 	"cadastre/internal/recheck"
 	"cadastre/internal/webserver"
 	"cadastre/query/invoice"
@@ -22,8 +21,7 @@ const (
 	// one registrar or of staff.
 	maxRequests, maxRequestsOfOne = 96, 32
 	// smallFormBytes limits the size of a form from a stranger, a client that is not logged in.
-	// maxStrangers limits how many such forms are read at once.
-	smallFormBytes, maxStrangers = 128 << 10, 512
+	smallFormBytes = 128 << 10
 	// maxUploads limits how many forms larger than smallFormBytes are in memory at once, and
 	// maxUploadsOfOne limits those of one registrar or of staff.
 	maxUploads, maxUploadsOfOne = 6, 3
@@ -142,6 +140,7 @@ func (req *request) serve(r *route, answer func(*request) error) (err error) {
 		return errTooManyPages()
 	}
 	defer s.requests.Release(req.Registrar)
+	webserver.KeepPlace(req.r)
 	if req.r.ContentLength < 0 || req.r.ContentLength > smallFormBytes {
 		if !s.uploads.Take(req.Registrar) {
 			return errTooManyPages()
@@ -193,13 +192,6 @@ func (req *request) whileLoggedIn(answer func(*request) error) error {
 
 // serveStranger serves a public route, or asks a client that is not logged in to log in.
 func (req *request) serveStranger(r *route, answer func(*request) error) error {
-	if req.r.ContentLength != 0 {
-		client := prefixlimit.Client(webserver.ClientAddr(req.r.RemoteAddr))
-		if !req.server.strangers.Take(client) {
-			return errTooManyPages()
-		}
-		defer req.server.strangers.Release(client)
-	}
 	if !r.Access.Public {
 		return req.askToLogIn()
 	}

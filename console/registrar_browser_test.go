@@ -3,10 +3,13 @@ package console_test
 import (
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
 	"cadastre/cluster/identity"
+	"cadastre/epp"
+	"cadastre/node"
 	"cadastre/registry"
 )
 
@@ -94,7 +97,8 @@ func techniciansTasks(t *testing.T, s *site, b *browser) {
 	})
 	b.task("limits and sessions", 1, func() {
 		b.click("Access")
-		b.has("of 1,000 1,000 200")
+		sessions := epp.DeriveLimits(new(node.Config).DerivePortLimits().EPP).SessionsPerRegistrar // by this machine's memory
+		b.has("of " + strings.Replace(strconv.Itoa(sessions), "1000", "1,000", 1) + " 1,000 200")
 	})
 	b.open("/test")
 	b.click("Start one")

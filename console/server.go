@@ -8,7 +8,6 @@ import (
 	"html/template"
 	"log/slog"
 	"net/http"
-	"net/netip"
 	"net/url"
 	"strings"
 	"sync"
@@ -119,17 +118,15 @@ type Server struct {
 	attempts  attempts
 
 	exports, requests, uploads *shares.Places[registry.RegistrarID]
-	strangers                  *shares.Places[netip.Addr]
 }
 
 // New returns a console that does not serve yet.
 func New(cfg Config) (_ *Server, err error) {
 	s := &Server{
 		cfg: cfg, ledger: cmp.Or(cfg.Ledger, &ledger.Ledger{}), mux: http.NewServeMux(), routes: map[string]*route{},
-		exports:   shares.New[registry.RegistrarID](maxExports, maxExportsPerParty, maxExportsPerParty),
-		requests:  shares.New[registry.RegistrarID](maxRequests, maxRequestsOfOne, maxRequestsOfOne),
-		uploads:   shares.New[registry.RegistrarID](maxUploads, maxUploadsOfOne, maxUploadsOfOne),
-		strangers: shares.New[netip.Addr](maxStrangers, maxRequestsOfOne, maxRequestsOfOne),
+		exports:  shares.New[registry.RegistrarID](maxExports, maxExportsPerParty, maxExportsPerParty),
+		requests: shares.New[registry.RegistrarID](maxRequests, maxRequestsOfOne, maxRequestsOfOne),
+		uploads:  shares.New[registry.RegistrarID](maxUploads, maxUploadsOfOne, maxUploadsOfOne),
 	}
 	s.loginRate = prefixlimit.New(prefixlimit.Config{PerSecond: loginsPerSecond, Burst: loginsAtOnce})
 	s.refusalRate = prefixlimit.New(prefixlimit.Config{PerSecond: refusalsPerSecond, Burst: refusalsAtOnce})

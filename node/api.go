@@ -10,6 +10,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/epp"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/webserver"
 	"cadastre/registry"
 )
 
@@ -44,10 +45,12 @@ func (n *node) openAPI() error {
 		return err
 	}
 	n.apiPort.TLS = n.creds.ConsoleServerTLS(getCertificate, true)
+	logger := n.logger.With("service", "api")
+	n.apiPort.Admission = webserver.NewAdmission(n.cfg.DerivePortLimits().API, 0, logger) // the API reads no body of a stranger
 	n.api = api.New(api.Config{
 		NodeID: n.cfg.NodeID, RequestsPerSecond: int(c.RequestsPerSecond), State: n.store,
 		Cluster: apiCluster{consoleCluster{n}}, EPP: apiEPPService{consoleEPPService{n}},
-		Logger: n.logger.With("service", "api"), Panics: n.panics,
+		Logger: logger, Panics: n.panics,
 	})
 	return nil
 }

@@ -28,6 +28,8 @@ func (n *node) openConsole() error {
 	// This port trusts no proxy. A proxy could only pass the TLS through, so all headers would come
 	// from the client.
 	n.consoleCertPort.TLS = n.creds.ConsoleServerTLS(getCertificate, true)
+	n.consolePort.Admission = n.newPageAdmission("console")
+	n.consoleCertPort.Admission = n.consolePort.Admission
 	tests, err := n.openTestRegistries()
 	if err != nil {
 		return err

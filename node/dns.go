@@ -133,7 +133,7 @@ func (n *node) newDNS() (*dnsedge.Server, error) {
 	source := &zoneSource{store: n.store, watchDisk: n.raft.WatchDisk}
 	cfg := dnsedge.Config{
 		Identity: dnsedge.Identity{NSID: c.NSID, Version: c.Version}, CookieSecrets: secrets, RateLimit: c.limit(), Proxies: c.Proxies,
-		Tap:    dnsedge.TapConfig{Socket: c.TapSocket},
+		Tap: dnsedge.TapConfig{Socket: c.TapSocket}, MaxTCPConns: n.cfg.DerivePortLimits().DNS,
 		Listen: c.Listen, ListenTLS: c.ListenTLS, Workers: c.Workers, PinWorkers: c.PinWorkers, Source: source, Save: n.saveConfig(source),
 		Published: n.published.Published, Transfers: transfers, ChildNotified: n.notices.Add, Logger: n.logger.With("service", "dns"),
 	}

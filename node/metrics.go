@@ -64,6 +64,7 @@ type nodeCollector struct {
 	transfers *transferDescs
 	dnsVolume *dnsDescs
 	rdap      *rdapDescs
+	ports     *portDescs
 	api       *apiDescs
 	token     *tokenDescs
 	acme      *acmeDescs
@@ -99,6 +100,7 @@ func newNodeCollector(n *node) *nodeCollector {
 		seed:               newSeedDescs(desc),
 		grpc:               newGRPCDescs(desc),
 		rdap:               newRDAPDescs(desc),
+		ports:              newPortDescs(desc),
 		api:                newAPIDescs(desc),
 		token:              newTokenDescs(desc),
 		acme:               newACMEDescs(desc),
@@ -313,6 +315,7 @@ func (c *nodeCollector) collectZones(out chan<- prometheus.Metric) {
 func (c *nodeCollector) collectRDAP(out chan<- prometheus.Metric) {
 	counter := counters(out)
 	c.rdap.collect(counter, c.node)
+	c.ports.collect(counter, c.node)
 	if c.node.rdap != nil {
 		counter(c.crawlers, c.node.rdap.Stats().Crawlers, "rdap")
 	}

@@ -93,6 +93,7 @@ func (n *node) openPortal() error {
 		return err
 	}
 	n.portalPort.TLS = n.creds.ConsoleServerTLS(getCertificate, false)
+	n.portalPort.Admission = n.newPageAdmission("portal")
 	return nil
 }
 

@@ -39,7 +39,10 @@ func (n *node) openEPP() error {
 
 func (n *node) openWHOIS() error {
 	if c := &n.cfg.WHOIS; c.Listen != "" {
-		n.whois = whois.New(whois.Config{Address: c.Listen, Viewer: n.store, Meter: n.meter, Logger: n.logger.With("service", "whois"), Limit: c.RateLimit.limit()})
+		n.whois = whois.New(whois.Config{
+			Address: c.Listen, Viewer: n.store, Meter: n.meter, Logger: n.logger.With("service", "whois"), Limit: c.RateLimit.limit(),
+			Connections: n.cfg.DerivePortLimits().WHOIS,
+		})
 	}
 	return nil
 }

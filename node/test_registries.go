@@ -50,7 +50,7 @@ func (n *node) openTestRegistries() (console.TestRegistries, error) {
 	host, _, _ := net.SplitHostPort(c.Listen) // it was checked
 	n.tests = sandbox.NewSupervisor(sandbox.Config{
 		Dir: filepath.Join(n.cfg.DataDir, "test"), MaxRunning: c.TestRegistries, Host: host, FirstPort: c.TestPort,
-		TLS: cmp.Or(n.eppTLS, n.registrarTLS(nil)), Identify: n.identifyEPPClient,
+		TLS: cmp.Or(n.eppTLS, n.registrarTLS(nil)), Identify: n.identifyEPPClient, Handshakes: n.cfg.DerivePortLimits().Tests,
 		Passed: n.recordPassedTest, State: n.store, Logger: n.logger.With("part", "test registries"),
 		Command: func(dir string) *exec.Cmd { // The process ends when its standard input is closed.
 			return exec.CommandContext(context.Background(), program, "server", "--"+TestRegistryFlag, dir)

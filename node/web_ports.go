@@ -113,6 +113,7 @@ func (n *node) webCertificate(name string) (func(*tls.ClientHelloInfo) (*tls.Cer
 // ACME challenge may arrive there.
 func (n *node) listenWeb() error {
 	ports := map[string]*webserver.Port{"rdap": &n.rdapPort, "console": &n.consolePort, "portal": &n.portalPort, "api": &n.apiPort}
+	n.unrouted = webserver.NewUnrouted(n.cfg.DerivePortLimits().Unrouted, n.logger.With("service", "router"))
 	for _, group := range n.cfg.webGroups() {
 		listener, err := n.listen(group[0].name+".listen", group[0].address)
 		if err != nil {
@@ -123,7 +124,7 @@ func (n *node) listenWeb() error {
 			port.Listener, port.TrustedProxies = listener, group[0].proxies
 			continue
 		}
-		router := webserver.NewRouter(listener)
+		router := webserver.NewRouter(listener, n.unrouted)
 		if n.acme != nil {
 			router.Challenge = n.acme.Challenge
 		}

@@ -31,6 +31,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/logqueue"
 	"cadastre/internal/panics"
+	"cadastre/internal/places"
 	"cadastre/internal/webserver"
 	"cadastre/outbox/mail"
 	"cadastre/outbox/webhook"
@@ -98,6 +99,7 @@ type node struct {
 	rdapPort, consolePort, consoleCertPort webserver.Port
 	listeners                              []net.Listener
 	routers                                []*webserver.Router
+	unrouted                               *places.Pool
 	// acme is nil if it is switched off.
 	acme *acme.Manager
 	// portal is nil if it is switched off.
@@ -301,6 +303,7 @@ func (n *node) eppConfig() epp.Config {
 		Prober: n.probers, Delegations: &n.delegations,
 		CheckLevel: func(command *fsmpb.Command) error { return n.raft.CheckLevel(command) }, // n.raft may not be open yet
 		Logger:     n.logger.With("service", "epp"), Now: time.Now,
+		Limits: epp.DeriveLimits(n.cfg.DerivePortLimits().EPP),
 	}
 }
 

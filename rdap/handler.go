@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/internal/webserver"
 	"cadastre/query/disclose"
 	"cadastre/registry"
 	"cadastre/registry/idn/unicode15"
@@ -68,7 +69,7 @@ func (s *Server) serve(rw http.ResponseWriter, r *http.Request) {
 		s.answerFailure(rw, r, q.refusal)
 		return
 	}
-	if ok, wait := s.limiter.Allow(addrOf(r.RemoteAddr), q.cost, s.cfg.Now()); !ok {
+	if ok, wait := s.limiter.Allow(webserver.ClientAddr(r.RemoteAddr), q.cost, s.cfg.Now()); !ok {
 		s.counters.limited.Add(1)
 		head.Set("Retry-After", strconv.Itoa(int(wait/time.Second)+1))
 		if q.page != nil {
@@ -228,7 +229,7 @@ func (s *Server) record(r *http.Request, rq *request, d *registry.Disclosure) er
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), recordTimeout)
 	defer cancel()
-	d.GrantID, d.Requester, d.Address = rq.to.Grant.ID, rq.to.Grant.Requester, addrOf(r.RemoteAddr).String()
+	d.GrantID, d.Requester, d.Address = rq.to.Grant.ID, rq.to.Grant.Requester, webserver.ClientAddr(r.RemoteAddr).String()
 	if rq.requester != nil {
 		d.QueryPurpose = rq.requester.purpose
 	}

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"time"
 
+	"cadastre/internal/webserver"
 	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/store"
@@ -63,6 +64,7 @@ func (s *Server) reportDomains(rw http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer s.reports.Release(registrar)
+	webserver.KeepPlace(r)
 	out := newReport(rw, r)
 	_ = out.control.SetReadDeadline(time.Time{}) // net/http ends the context of a request at the deadline for reading it
 	ctx, cancel := context.WithTimeout(r.Context(), maxReportTime)
@@ -152,7 +154,7 @@ func (s *Server) pinnedRegistrar(tx *store.ReadTx, r *http.Request) (registry.Re
 		return "", fail(http.StatusForbidden, registry.AccessHeldText)
 	case registrar.State == registry.RegistrarTesting:
 		return "", fail(http.StatusForbidden, "the registrar is not activated yet and may use only its test registry")
-	case !registrar.Admits(addrOf(r.RemoteAddr)):
+	case !registrar.Admits(webserver.ClientAddr(r.RemoteAddr)):
 		return "", fail(http.StatusForbidden, "this address is not among the registrar's allowed networks")
 	}
 	return registrar.ID, nil

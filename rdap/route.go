@@ -9,6 +9,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"cadastre/internal/webserver"
 	"cadastre/query/disclose"
 	"cadastre/registry"
 	"cadastre/store"
@@ -124,7 +125,7 @@ func (s *Server) certificateAudience(tx *store.ReadTx, r *http.Request) (to disc
 	id, fingerprint := s.cfg.Identify(*r.TLS)
 	if id != "" {
 		registrar, found := tx.Registrar(registry.RegistrarID(id))
-		if found && !registrar.IsShutOut() && registrar.State != registry.RegistrarTesting && registrar.HasCertificate(fingerprint) && registrar.Admits(addrOf(r.RemoteAddr)) {
+		if found && !registrar.IsShutOut() && registrar.State != registry.RegistrarTesting && registrar.HasCertificate(fingerprint) && registrar.Admits(webserver.ClientAddr(r.RemoteAddr)) {
 			return disclose.Audience{Registrar: registrar.ID}, ""
 		}
 	}

@@ -19,7 +19,6 @@ import (
 	"net/http"
 	"net/url"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/klauspost/compress/gzhttp"
@@ -43,14 +42,14 @@ const (
 	idleTimeout      = 60 * time.Second
 	stopTimeout      = 3 * time.Second
 	recordTimeout    = 5 * time.Second // for a disclosure to be on record
-	maxConnections   = 4096            // each takes some tens of kilobytes
-	maxPerClient     = 128
-	maxStreams       = 64 // of one HTTP/2 connection
 	lookupCost       = 1
 	searchCost       = 10 // of a client's share
 	maxPooledOctets  = 64 << 10
 	usualAnswerOctet = 4 << 10
 )
+
+// MaxConnections is the limit on a node with ample memory.
+const MaxConnections = 4096
 
 // viewer opens a consistent view of this node's applied state; a long one may be ended by its context.
 type viewer interface {
@@ -82,7 +81,9 @@ type Config struct {
 	// OpenID finds out who sends a bearer token; nil: nobody is known so.
 	OpenID *openid.Providers
 	Limit  prefixlimit.Config
-	Logger *slog.Logger
+	// Connections bounds those of both ports together; 0 stands for MaxConnections.
+	Connections int
+	Logger      *slog.Logger
 	// Now is this machine's clock; nil stands for time.Now.
 	Now func() time.Time
 }
@@ -101,10 +102,7 @@ type Server struct {
 	compressing http.Handler
 	// otherHosts share the port.
 	otherHosts webserver.OtherHosts
-	// refused counts connections, see Stats.
-	refused atomic.Uint64
-	// refusalLoggedAt is when the log last spoke of a client's certificate, in Unix nanoseconds.
-	refusalLoggedAt atomic.Int64
+	admission  *webserver.Admission
 	// redactions are lists of what is withheld, by redactionKey.
 	redactions sync.Map
 	panics     *panics.Guard
@@ -124,7 +122,8 @@ func New(cfg Config) (*Server, error) {
 	}
 	s := &Server{
 		cfg: cfg, root: cmp.Or(base.EscapedPath(), "/"), limiter: prefixlimit.New(cfg.Limit), panics: panics.New(cfg.Logger),
-		reports: shares.New[registry.RegistrarID](maxReports, 1, 0),
+		reports:   shares.New[registry.RegistrarID](maxReports, 1, 0),
+		admission: webserver.NewAdmission(cmp.Or(cfg.Connections, MaxConnections), 0, cfg.Logger), // RDAP reads no forms
 	}
 	s.buffers.New = func() any { return &writer{b: make([]byte, 0, usualAnswerOctet), kept: &s.redactions} }
 	// Pages are left out: the length of a compressed page could betray a secret in it.
@@ -166,14 +165,14 @@ func (s *Server) Run(ctx context.Context) error {
 	}
 	config := s.cfg.TLS.Clone()
 	config.NextProtos = []string{"h2", "http/1.1"}
-	secure := s.httpServer(keepingPlace(s))
+	secure := s.httpServer(s)
 	servers := []*http.Server{secure}
-	run(func() error { return secure.Serve(tls.NewListener(limitConnections(s.listener, &s.refused), config)) })
+	run(func() error { return s.admission.Serve(secure, webserver.Port{Listener: s.listener, TLS: config}) })
 	running.Go(func() { s.limiter.Watch(ctx, s.cfg.Logger) })
 	if s.redirect != nil {
 		plain := s.httpServer(http.HandlerFunc(s.redirectToTLS))
 		servers = append(servers, plain)
-		run(func() error { return plain.Serve(limitConnections(s.redirect, &s.refused)) })
+		run(func() error { return s.admission.Serve(plain, webserver.Port{Listener: s.redirect}) })
 	}
 	<-ctx.Done()
 	graceful, cancel := context.WithTimeout(context.Background(), stopTimeout)
@@ -199,8 +198,7 @@ func (e *serveError) Unwrap() error { return e.err }
 func (s *Server) httpServer(handler http.Handler) *http.Server {
 	return &http.Server{
 		Handler: s.guarded(handler), ReadHeaderTimeout: readTimeout, ReadTimeout: readTimeout, WriteTimeout: writeTimeout, IdleTimeout: idleTimeout,
-		MaxHeaderBytes: maxHeaderOctets, HTTP2: &http.HTTP2Config{MaxConcurrentStreams: maxStreams},
-		ErrorLog: log.New(logWriter{s.cfg.Logger}, "", 0), ConnContext: withConn, ConnState: s.noteHandshake,
+		MaxHeaderBytes: maxHeaderOctets, ErrorLog: log.New(logWriter{s.cfg.Logger}, "", 0),
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"strconv"
 	"sync/atomic"
+
+	"cadastre/internal/places"
 )
 
 // counters count since the start.
@@ -54,6 +56,9 @@ type Stats struct {
 	Panics uint64
 }
 
+// PortStats returns the counters of the connections.
+func (s *Server) PortStats() places.Stats { return s.admission.Stats() }
+
 // Stats returns the counters.
 func (s *Server) Stats() Stats {
 	c := &s.counters
@@ -61,7 +66,7 @@ func (s *Server) Stats() Stats {
 		Lookups: map[string]uint64{"domain": c.domains.Load(), "nameserver": c.hosts.Load(), "entity": c.entities.Load(), "help": c.helps.Load()},
 		Searches: map[string]uint64{"domains": c.domainSearches.Load(), "nameservers": c.hostSearches.Load(), "entities": c.entitySearches.Load(),
 			"reverse": c.reverseSearches.Load()},
-		WebLookups: c.webLookups.Load(), Limited: c.limited.Load(), Redirected: c.redirected.Load(), Truncated: c.truncated.Load(), Crawlers: s.limiter.CrawlersSeen(), Refused: s.refused.Load(),
+		WebLookups: c.webLookups.Load(), Limited: c.limited.Load(), Redirected: c.redirected.Load(), Truncated: c.truncated.Load(), Crawlers: s.limiter.CrawlersSeen(), Refused: s.PortStats().Refused,
 		Failures: map[string]uint64{strconv.Itoa(http.StatusNotFound): c.notFound.Load(), strconv.Itoa(http.StatusBadRequest): c.badRequest.Load(),
 			strconv.Itoa(http.StatusInternalServerError): c.faults.Load(), strconv.Itoa(http.StatusServiceUnavailable): c.unavailable.Load(),
 			"other": c.otherFailures.Load()},

@@ -99,7 +99,9 @@ func (s *Server) newMux() *http.ServeMux {
 	for l, allowed := range limits {
 		s.limiters[l] = prefixlimit.New(prefixlimit.Config{Burst: allowed[0], PerSecond: allowed[1] / time.Hour.Seconds()})
 	}
-	mux.Handle("GET /assets/{version}/{file}", s.assets)
+	mux.HandleFunc("GET /assets/{version}/{file}", func(w http.ResponseWriter, r *http.Request) {
+		s.assets.ServeHTTP(&webserver.Writer{ResponseWriter: w}, r) // with a deadline for each write
+	})
 	mux.Handle("/", s.handle(route{Access: public}))
 	return mux
 }
@@ -131,14 +133,17 @@ func (v *visit) answer(rt *route) (p *page, err error) {
 		v.r.Body = http.MaxBytesReader(v.w, v.r.Body, maxFormBytes)
 	}
 	badForm := v.r.ParseForm()
-	_ = http.NewResponseController(v.w).SetReadDeadline(time.Time{}) // if that fails, so does the read
 	v.chooseLanguage()
+	if errors.Is(badForm, webserver.ErrTooManyForms) {
+		return nil, v.later()
+	}
 	if _, isTooLarge := errors.AsType[*http.MaxBytesError](badForm); isTooLarge {
 		return nil, v.invalid("", "error.form_size", "most", strconv.Itoa(maxFormBytes>>10))
 	}
 	if badForm != nil {
 		return nil, v.invalid("", "error.form")
 	}
+	_ = http.NewResponseController(v.w).SetReadDeadline(time.Time{}) // if that fails, so does the read
 	if err := v.admit(rt); err != nil {
 		return nil, err
 	}

@@ -7,17 +7,15 @@ import (
 	"errors"
 	"io"
 	"net"
-)
 
-// maxHelloBytes bounds a ClientHello. One with post-quantum keys and a session ticket that holds a
-// client certificate takes a quarter of it.
-const maxHelloBytes = 32 << 10
+	"cadastre/internal/places"
+)
 
 // readHello returns the ClientHello with which a connection begins, or nil if it begins otherwise,
 // and a connection that reads the same bytes again. It sends nothing.
 func readHello(ctx context.Context, conn net.Conn) (hello *tls.ClientHelloInfo, rewound net.Conn) {
 	var seen bytes.Buffer
-	silent := &silentConn{Conn: conn, reader: io.TeeReader(io.LimitReader(conn, maxHelloBytes), &seen)}
+	silent := &silentConn{Conn: conn, reader: io.TeeReader(io.LimitReader(conn, places.MaxHandshakeBytes), &seen)}
 	_ = tls.Server(silent, &tls.Config{GetConfigForClient: func(h *tls.ClientHelloInfo) (*tls.Config, error) {
 		hello = h
 		return nil, errors.ErrUnsupported

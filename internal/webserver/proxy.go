@@ -21,6 +21,9 @@ func (p Proxies) contain(address netip.Addr) bool {
 // that no handler has to know of proxies. That client has no connections of its own to limit, so
 // its concurrent requests are limited instead.
 func (p Proxies) forward(next http.Handler) http.Handler {
+	if len(p) == 0 {
+		return next
+	}
 	underWay := prefixlimit.NewConnections(maxConnectionsOfClient)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		client, isKnown := p.clientOf(r)

@@ -2,6 +2,7 @@ package webserver
 
 import (
 	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -74,26 +75,22 @@ func TestRequestsOfAForwardedClient(t *testing.T) {
 
 type fakeConn struct {
 	net.Conn
-	from     string
-	isClosed bool
+	from string
 }
 
 func (c *fakeConn) RemoteAddr() net.Addr {
 	return net.TCPAddrFromAddrPort(netip.MustParseAddrPort(c.from))
 }
 
-func (c *fakeConn) Close() error {
-	c.isClosed = true
-	return nil
-}
+func (c *fakeConn) Close() error { return nil }
 
 func TestOnlyProxiesHaveManyConnections(t *testing.T) {
-	observe := shareConnections(testProxies())
 	for from, want := range map[string]int{"198.51.100.1:4000": 2000, "198.51.100.99:4000": 128} {
+		pool := NewAdmission(MaxConnections, MaxForms, slog.New(slog.DiscardHandler)).connections
 		open := 0
 		for range 2000 {
 			conn := &fakeConn{from: from}
-			if observe(conn, http.StateNew); !conn.isClosed {
+			if place := pool.Enter(testProxies().findShare(conn), conn); place != nil {
 				open++
 			}
 		}

@@ -2,11 +2,11 @@ package webserver
 
 import (
 	"cmp"
-	"container/list"
 	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"slices"
 	"sync"
@@ -14,15 +14,10 @@ import (
 
 	"cadastre/internal/nowait"
 	"cadastre/internal/pause"
-	"cadastre/internal/prefixlimit"
+	"cadastre/internal/places"
 )
 
 const (
-	// maxUnrouted bounds the connections that have not sent a host name yet. At the limit the
-	// oldest is closed to make room, so silent connections cannot lock anybody out.
-	maxUnrouted = 2048
-	// maxBacklog bounds the connections that wait for one service, as the kernel does for a port.
-	maxBacklog = 1024
 	// acceptRetry is the pause after a failed accept, as when the process is out of files.
 	acceptRetry = 50 * time.Millisecond
 	// challengeProtocol marks the connections of an ACME server (RFC 8737 section 6.2).
@@ -35,18 +30,21 @@ type Router struct {
 	// Challenge returns the certificate that answers an ACME challenge. It may be nil.
 	Challenge func(ctx context.Context, host string) (*tls.Certificate, error)
 
-	port    net.Listener
-	routes  map[string]*route
-	proxies Proxies
-	shares  *prefixlimit.Connections
+	port     net.Listener
+	routes   map[string]*route
+	proxies  Proxies
+	unrouted *places.Pool
+}
 
-	mu       sync.Mutex
-	unrouted list.List // of net.Conn, oldest first
+// NewUnrouted returns places for so many connections that no service has accepted yet. Several
+// routers may share them.
+func NewUnrouted(connections int, logger *slog.Logger) *places.Pool {
+	return places.New(connections, maxConnectionsOfClient, logger)
 }
 
 // NewRouter returns a router without routes.
-func NewRouter(port net.Listener) *Router {
-	return &Router{port: port, routes: map[string]*route{}, shares: prefixlimit.NewConnections(maxConnectionsOfClient)}
+func NewRouter(port net.Listener, unrouted *places.Pool) *Router {
+	return &Router{port: port, routes: map[string]*route{}, unrouted: unrouted}
 }
 
 // Route returns the listener for a host name. The empty name gets all connections that match no
@@ -54,7 +52,7 @@ func NewRouter(port net.Listener) *Router {
 // before Run.
 func (r *Router) Route(host string, proxies Proxies) net.Listener {
 	r.proxies = append(r.proxies, proxies...)
-	r.routes[host] = &route{address: r.port.Addr(), backlog: make(chan net.Conn, maxBacklog)}
+	r.routes[host] = &route{address: r.port.Addr(), offered: make(chan net.Conn), closed: make(chan struct{})}
 	return r.routes[host]
 }
 
@@ -67,11 +65,7 @@ func (r *Router) Run(ctx context.Context) error {
 		conn, err := r.port.Accept()
 		switch {
 		case err == nil:
-			if leave, isAdmitted := r.admit(conn); isAdmitted {
-				running.Go(func() { r.pass(ctx, conn, leave) })
-			} else {
-				_ = conn.Close() // nothing was read
-			}
+			r.admit(ctx, conn, &running)
 		case errors.Is(err, net.ErrClosed) && ctx.Err() == nil:
 			return fmt.Errorf("serve HTTPS on %s: %w", r.port.Addr(), err)
 		default:
@@ -82,39 +76,47 @@ func (r *Router) Run(ctx context.Context) error {
 	return nil
 }
 
-// admit registers a new connection as unrouted, unless its client has too many. The caller calls
-// leave when it has routed the connection.
-func (r *Router) admit(conn net.Conn) (leave func(), isAdmitted bool) {
-	client := ClientAddr(conn.RemoteAddr().String())
-	isCounted := !r.proxies.contain(client)
-	if isCounted && !r.shares.Enter(client) {
-		return nil, false
+// admit begins to route a new connection, if it gets a place.
+func (r *Router) admit(ctx context.Context, conn net.Conn, running *sync.WaitGroup) {
+	ctx, cancel := context.WithCancel(ctx)
+	place := r.unrouted.Enter(r.proxies.findShare(conn), canceller(cancel))
+	if place == nil {
+		cancel()
+		_ = conn.Close() // nothing was read
+		return
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.unrouted.Len() >= maxUnrouted {
-		_ = r.unrouted.Remove(r.unrouted.Front()).(net.Conn).Close() // its reader gives up
-	}
-	place := r.unrouted.PushBack(conn)
-	return func() {
-		if isCounted {
-			r.shares.Leave(client)
+	running.Go(func() {
+		defer cancel()
+		defer place.Leave()
+		to, rewound := r.chooseRoute(ctx, nowait.NewConn(conn), place)
+		if to == nil || !to.offer(ctx, rewound) {
+			_ = conn.Close() // nothing is on its way
 		}
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		r.unrouted.Remove(place)
-	}, true
+	})
 }
 
-// pass reads the ClientHello and hands the connection to the route for its host name. It answers
-// ACME challenges and unknown names itself.
-func (r *Router) pass(ctx context.Context, conn net.Conn, leave func()) {
+// canceller makes a connection give way by ending the context in which it is routed.
+type canceller context.CancelFunc
+
+func (c canceller) Close() error {
+	c()
+	return nil
+}
+
+// chooseRoute reads the ClientHello, and returns the route for its host name with a connection that
+// reads the ClientHello again. It answers ACME challenges and unknown names itself, and returns no
+// route for them.
+func (r *Router) chooseRoute(ctx context.Context, conn net.Conn, place *places.Place) (to *route, rewound net.Conn) {
 	ctx, cancel := context.WithTimeout(ctx, headerTimeout)
 	defer cancel()
-	hello, conn := readHello(ctx, nowait.NewConn(conn))
+	hello, rewound := readHello(ctx, conn)
+	if ctx.Err() != nil {
+		return nil, nil
+	}
+	place.Touch(time.Now())
 	hello = cmp.Or(hello, &tls.ClientHelloInfo{})
 	host := canonicalHost(hello.ServerName)
-	to := cmp.Or(r.routes[host], r.routes[""])
+	to = cmp.Or(r.routes[host], r.routes[""])
 	own := &tls.Config{MinVersion: tls.VersionTLS12} // without a certificate, it sends the alert unrecognized_name
 	if r.Challenge != nil && slices.Equal(hello.SupportedProtos, []string{challengeProtocol}) {
 		to = nil
@@ -122,52 +124,42 @@ func (r *Router) pass(ctx context.Context, conn net.Conn, leave func()) {
 		own.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return r.Challenge(ctx, host) }
 	}
 	if to == nil {
-		_ = tls.Server(conn, own).HandshakeContext(ctx) // the handshake is the whole answer
+		_, _ = place.Handshake(ctx, rewound, own) // the handshake is the whole answer
 	}
-	leave()
-	if to == nil || ctx.Err() != nil || !to.offer(conn) {
-		_ = conn.Close() // nothing is on its way
-	}
+	return to, rewound
 }
 
 // route is the listener of one service.
 type route struct {
 	address net.Addr
-	backlog chan net.Conn
-
-	mu       sync.Mutex
-	isClosed bool
+	offered chan net.Conn
+	closed  chan struct{}
+	closing sync.Once
 }
 
-// offer puts a connection into the backlog, and reports whether there was room. It never waits, so
-// a service that is full holds up no other.
-func (r *route) offer(conn net.Conn) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.isClosed || len(r.backlog) == cap(r.backlog) {
+// offer waits until the service accepts the connection, and reports whether it did.
+func (r *route) offer(ctx context.Context, conn net.Conn) bool {
+	select {
+	case r.offered <- conn:
+		return true
+	case <-r.closed:
+		return false
+	case <-ctx.Done():
 		return false
 	}
-	r.backlog <- conn
-	return true
 }
 
 func (r *route) Accept() (net.Conn, error) {
-	if conn, isOpen := <-r.backlog; isOpen {
+	select {
+	case conn := <-r.offered:
 		return conn, nil
+	case <-r.closed:
+		return nil, net.ErrClosed
 	}
-	return nil, net.ErrClosed
 }
 
 func (r *route) Close() error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if !r.isClosed {
-		r.isClosed = true
-		close(r.backlog)
-	}
-	for conn := range r.backlog {
-		_ = conn.Close() // nothing was sent
-	}
+	r.closing.Do(func() { close(r.closed) })
 	return nil
 }
 

@@ -3,6 +3,7 @@ package webserver
 import (
 	"bytes"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -10,6 +11,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
+	"os"
 	"strings"
 	"testing"
 )
@@ -21,22 +23,21 @@ func TestRouterKeepsServicesApart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	router := NewRouter(port)
+	logger := slog.New(slog.DiscardHandler)
+	router := NewRouter(port, NewUnrouted(MaxConnections, logger))
 	for name, p := range map[string]Port{
 		"a": {OtherHosts: OtherHosts{"b.example.com"}, TrustedProxies: Proxies{netip.MustParsePrefix("127.0.0.1/32")}},
 		"b": {OtherHosts: OtherHosts{""}},
 	} {
 		p.Listener, p.TLS = router.Route(name+".example.com", p.TrustedProxies), sample.TLS
+		p.Admission = NewAdmission(MaxConnections, MaxForms, logger)
 		handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _, _ = fmt.Fprint(w, name, " for ", r.RemoteAddr) })
-		go func() { _ = Serve(t.Context(), handler, []Port{p}, slog.New(slog.DiscardHandler)) }()
+		go func() { _ = Serve(t.Context(), handler, []Port{p}, logger) }()
 	}
-	full := router.Route("full.example.com", nil).(*route)
-	for range maxBacklog {
-		full.offer(&remoteConn{})
-	}
+	_ = router.Route("closed.example.com", nil).Close()
 	go func() { _ = router.Run(t.Context()) }()
 	for _, c := range [][3]string{
-		{"full", "full", "EOF"}, {"a", "a", "a for 192.0.2.9"}, {"B", "b", "b for 127.0.0.1"},
+		{"closed", "closed", "EOF"}, {"a", "a", "a for 192.0.2.9"}, {"B", "b", "b for 127.0.0.1"},
 		{"a", "B", "421 "}, {"b", "c", "421 "}, {"c", "c", "unrecognized name"},
 	} {
 		roots := sample.Client().Transport.(*http.Transport).TLSClientConfig.RootCAs
@@ -56,35 +57,30 @@ func TestRouterKeepsServicesApart(t *testing.T) {
 	}
 }
 
-// remoteConn seems to come from a client, since loopback has no limits.
-type remoteConn struct {
-	net.Conn
-	ip       string
-	isClosed bool
-}
+// TestUnroutedConnectionsGiveWay has one connection that names no host, and one whose service
+// accepts none.
+func TestUnroutedConnectionsGiveWay(t *testing.T) {
+	sample := httptest.NewTLSServer(nil)
+	defer sample.Close()
+	port := listen(t)
+	logger := slog.New(slog.DiscardHandler)
+	router := NewRouter(port, NewUnrouted(1, logger))
+	router.Route("stuck.example.com", nil)
+	served := Port{Listener: router.Route("", nil), TLS: sample.TLS, Admission: NewAdmission(MaxConnections, MaxForms, logger)}
+	go func() { _ = Serve(t.Context(), http.NotFoundHandler(), []Port{served}, logger) }()
+	go func() { _ = router.Run(t.Context()) }()
 
-func (c *remoteConn) RemoteAddr() net.Addr { return &net.TCPAddr{IP: net.ParseIP(c.ip)} }
-func (c *remoteConn) Close() error {
-	c.isClosed = true
-	return nil
-}
-
-func TestRouterBoundsSilentConnections(t *testing.T) {
-	router := NewRouter(nil)
-	router.proxies = Proxies{netip.MustParsePrefix("198.51.100.7/32")}
-	client := &remoteConn{ip: "192.0.2.1"}
-	for i := range maxConnectionsOfClient + 1 {
-		if _, isAdmitted := router.admit(client); isAdmitted != (i < maxConnectionsOfClient) {
-			t.Fatalf("connection %d admitted: %t", i, isAdmitted)
-		}
+	silent := dial(t, port)
+	stuck := tls.Client(dial(t, port), &tls.Config{ServerName: "stuck.example.com"})
+	ended := make(chan error)
+	go func() { ended <- stuck.Handshake() }()
+	wantClosed(t, silent)
+	response, err := sample.Client().Get("https://" + port.Addr().String())
+	if err != nil || response.StatusCode != http.StatusNotFound {
+		t.Fatalf("a newcomer gets %v, %v", response, err)
 	}
-	for range maxUnrouted {
-		if _, isAdmitted := router.admit(&remoteConn{ip: "198.51.100.7"}); !isAdmitted {
-			t.Fatal("a proxy was refused")
-		}
-	}
-	if !client.isClosed || router.unrouted.Len() != maxUnrouted {
-		t.Errorf("%d wait; the oldest was closed: %t", router.unrouted.Len(), client.isClosed)
+	if err := <-ended; err == nil || errors.Is(err, os.ErrDeadlineExceeded) {
+		t.Errorf("the handshake for the stuck service ends with %v", err)
 	}
 }
 
@@ -92,7 +88,7 @@ func FuzzReadHello(f *testing.F) {
 	f.Add([]byte("GET / HTTP/1.1\r\n\r\n"))
 	f.Add([]byte("\x16\x03\x01\x00\x05\x01\x00\x00\x01\x03"))
 	f.Fuzz(func(t *testing.T, sent []byte) {
-		_, rewound := readHello(t.Context(), &silentConn{Conn: &remoteConn{}, reader: bytes.NewReader(sent)})
+		_, rewound := readHello(t.Context(), &silentConn{Conn: &fakeConn{}, reader: bytes.NewReader(sent)})
 		if got, err := io.ReadAll(rewound); err != nil || !bytes.Equal(got, sent) {
 			t.Errorf("the service reads %q, %v", got, err)
 		}

@@ -13,23 +13,12 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
-	"sync"
 	"time"
 
-	"golang.org/x/net/netutil"
 	"golang.org/x/sync/errgroup"
-
-	"cadastre/internal/prefixlimit"
 )
 
 const (
-	// maxConnections bounds the connections of one port.
-	maxConnections = 2048
-	// maxConnectionsOfClient is enough for an office behind one address. A client of a trusted proxy
-	// may have as many requests under way.
-	maxConnectionsOfClient = 128
-	// maxStreams bounds the requests of one connection; a page loads five files.
-	maxStreams = 16
 	// headerTimeout and maxHeaderBytes bound the time and memory that a stranger can tie up.
 	headerTimeout  = 10 * time.Second
 	maxHeaderBytes = 64 << 10
@@ -48,6 +37,8 @@ type Port struct {
 	TrustedProxies Proxies
 	// OtherHosts is empty unless the listener is a route of a shared port.
 	OtherHosts OtherHosts
+	// Admission is the same for all ports of a service.
+	Admission *Admission
 }
 
 // Serve answers on the ports until ctx ends.
@@ -55,14 +46,12 @@ func Serve(ctx context.Context, handler http.Handler, ports []Port, logger *slog
 	group, ctx := errgroup.WithContext(ctx)
 	for _, port := range ports {
 		server := &http.Server{
-			Handler:           port.OtherHosts.guard(port.TrustedProxies.forward(handler)),
+			Handler:           port.OtherHosts.guard(handler),
 			ReadHeaderTimeout: headerTimeout, IdleTimeout: TransferTimeout, MaxHeaderBytes: maxHeaderBytes,
-			HTTP2:     &http.HTTP2Config{MaxConcurrentStreams: maxStreams, WriteByteTimeout: TransferTimeout},
-			ErrorLog:  slog.NewLogLogger(logger.Handler(), slog.LevelDebug),
-			ConnState: shareConnections(port.TrustedProxies),
+			ErrorLog: slog.NewLogLogger(logger.Handler(), slog.LevelDebug),
 		}
 		group.Go(func() error {
-			err := server.Serve(tls.NewListener(netutil.LimitListener(port.Listener, maxConnections), port.TLS))
+			err := port.Admission.Serve(server, port)
 			if errors.Is(err, http.ErrServerClosed) {
 				return nil
 			}
@@ -80,28 +69,6 @@ func Serve(ctx context.Context, handler http.Handler, ports []Port, logger *slog
 	}
 	<-ctx.Done()
 	return group.Wait()
-}
-
-// shareConnections returns a ConnState hook that closes the new connections of a client that has
-// too many. The connections of a trusted proxy carry the requests of many clients, and are not
-// counted.
-func shareConnections(proxies Proxies) func(net.Conn, http.ConnState) {
-	shares := prefixlimit.NewConnections(maxConnectionsOfClient)
-	var admitted sync.Map
-	return func(conn net.Conn, state http.ConnState) {
-		client := ClientAddr(conn.RemoteAddr().String())
-		switch {
-		case proxies.contain(client):
-		case state == http.StateNew && shares.Enter(client):
-			admitted.Store(conn, nil)
-		case state == http.StateNew:
-			_ = conn.Close() // nothing was read
-		case state == http.StateClosed:
-			if _, wasAdmitted := admitted.LoadAndDelete(conn); wasAdmitted {
-				shares.Leave(client)
-			}
-		}
-	}
 }
 
 // ClientAddr returns the IP address in the remote address of a request or a TCP connection.
