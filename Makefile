@@ -167,6 +167,10 @@ bench-publish: build ## Measure create acknowledged -> referral served by all no
 bench-race: build ## Ten registrars race for 1000 names that become free at one instant, beside one that does its usual work.
 	$(BENCH) race -bin $(BIN) $(ARGS)
 
+.PHONY: bench-crowd
+bench-crowd: build ## Fill every public port ten times over, and measure the waits of newcomers and the memory (Linux).
+	$(BENCH) crowd -bin $(BIN) $(ARGS)
+
 .PHONY: bench-scale
 bench-scale: build ## One node at several sizes: times, memory, disk, rates, backups, DNS; then growth over ten years. It needs ARGS="-dir DIR", and keeps the data there.
 	$(BENCH) scale -bin $(BIN) $(ARGS)

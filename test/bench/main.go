@@ -24,6 +24,7 @@ type subcommand struct {
 }
 
 var subcommands = []subcommand{
+	{"crowd", runCrowd, "newcomers and memory while a crowd fills every public port ten times over"},
 	{"dns", runDNS, "the DNS answers of a node beside NSD, Knot and an echo server"},
 	{"epp", eppload.Run, "throughput and latency of EPP beside etcd"},
 	{"failover", failover.Run, "time from killing the leader to the next create"},

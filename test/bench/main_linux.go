@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 
+	"cadastre/test/bench/crowd"
 	"cadastre/test/bench/dns"
 	"cadastre/test/bench/guard"
 	"cadastre/test/bench/night"
@@ -13,6 +14,7 @@ import (
 	"cadastre/test/bench/week"
 )
 
+func runCrowd(ctx context.Context, args []string) error  { return crowd.Run(ctx, args) }
 func runDNS(ctx context.Context, args []string) error    { return dns.Run(ctx, args) }
 func runGuard(ctx context.Context, args []string) error  { return guard.Run(ctx, args) }
 func runNight(ctx context.Context, args []string) error  { return night.Run(ctx, args) }

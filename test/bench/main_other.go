@@ -7,6 +7,7 @@ import (
 	"fmt"
 )
 
+func runCrowd(context.Context, []string) error  { return skip("crowd") }
 func runDNS(context.Context, []string) error    { return skip("dns") }
 func runGuard(context.Context, []string) error  { return skip("guard") }
 func runNight(context.Context, []string) error  { return skip("night") }
