@@ -486,6 +486,20 @@ groups:
           summary: "cluster: monthly reports that ICANN has not accepted: {{ $value | printf \"%.0f\" }}"
           description: "They are due 20 days after the month. To try at once and see why: `cadastre report send --tld TLD`."
 
+      - alert: CadastreTLDFrozen
+        expr: max by (job, tld) (cadastre_tld_frozen) > 0
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.tld }}: is frozen, so registrars can change nothing in it"
+          description: "A freeze lasts until staff end it. Run `cadastre freeze off --tld {{ $labels.tld }} --reason TEXT`. See docs/staff/cases.md, \"Freeze a TLD\"."
+
+      - alert: CadastreRegistryFrozen
+        expr: max by (job) (cadastre_registry_frozen) > 0
+        labels: {severity: info}
+        annotations:
+          summary: "cluster: all TLDs are frozen, so registrars can change nothing"
+          description: "A freeze lasts until staff end it. Run `cadastre freeze off --all --reason TEXT`. See docs/staff/cases.md, \"Freeze a TLD\"."
+
       - alert: CadastreNamesAwaitRegistrar
         expr: max by (job, registrar) (cadastre_names_awaiting_registrar) > 0
         labels: {severity: warning}
@@ -746,6 +760,20 @@ groups:
         annotations:
           summary: "cluster: since a restore, periods stand still, so no name is transferred, renewed, deleted or purged automatically; see cadastre periods status"
           description: "The status of the periods shows how much time registrars have. Have registrars repeat their lost changes; by default the hold ends after 72 hours. To resume: `cadastre periods resume --reason TEXT`. See docs/operators/restore.md, \"Periods stand still\"."
+
+      - alert: CadastreRegistrarsHeld
+        expr: max by (job) (cadastre_restore_held{what="registrars"}) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "cluster: registrars whose access changed after the restored copy cannot log in"
+          description: "Their restored passwords or certificates may be stolen ones. See what changed with `cadastre lost list`, and give each the right access. To resume: `cadastre lost admit REGISTRAR --reason TEXT`. See docs/operators/restore.md, \"After going back in time\"."
+
+      - alert: CadastreLostSalesKept
+        expr: max by (job) (cadastre_restore_held{what="sales"}) == 1
+        labels: {severity: info}
+        annotations:
+          summary: "cluster: names that were sold after the restored copy are kept for their registrars"
+          description: "Nobody else can register them meanwhile. Have registrars register the names in `cadastre lost list again`, and release the others. To resume: `cadastre lost release NAME --reason TEXT`. See docs/operators/restore.md, \"After going back in time\"."
 
       - alert: CadastreEntrySkipped
         expr: max by (job) (cadastre_skipped_entry) > 0
