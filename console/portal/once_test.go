@@ -122,7 +122,7 @@ func everyForm() []formCase {
 		}},
 		{"/payments", "To pay: 24.20 EUR", func(w *world, _ *client) servedForm {
 			w.Must(`nic domain_create {"name": "second.example", "registrant": "holder"}`)
-			return servedForm{"/payments", []string{onceField, newToken(), "names", "shop.example second.example"}}
+			return servedForm{"/payments", []string{onceField, newToken(), "names", bothNames, tickPrefix + "shop.example", "yes", tickPrefix + "second.example", "yes"}}
 		}},
 		{"/names", "You have withdrawn", func(w *world, c *client) servedForm {
 			return c.get("/payments/" + registry.RequestReference(w.apply("more.example", "holder@mail.test"))).form("Withdraw the application")
