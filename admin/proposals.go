@@ -68,6 +68,9 @@ func proposalMessage(tx *store.ReadTx, v *visible.View, p *visible.Proposal) *cl
 		AtMs: cluster.UnixMilli(p.At), Verb: verb, Details: proposalDetails(body, history.ProposedSecrets(p.Proposal)),
 		DecidedBy: p.DecidedBy, DecidedAtMs: cluster.UnixMilli(p.DecidedAt), Code: uint32(p.Code), Obstacle: core.Obstacle(tx, p.Proposal),
 	}
+	if p.State == registry.ProposalWaits {
+		shown.Warning = core.WarnOfLostSale(tx, body)
+	}
 	if core.HasLapsed(tx, p.Proposal) { // The lapse is stored only by the next tick.
 		shown.State = uint32(registry.ProposalLapsed)
 	}

@@ -178,7 +178,7 @@ func registrarMessage(tx *store.ReadTx, r *registry.Registrar) *clusterpb.Regist
 		State: uint32(r.State), CertificateSha256: r.CertificateSHA256, Tlds: names(r.TLDs),
 		Currency: r.Currency, CreditLimitMinor: r.CreditLimit, BalanceMinor: tx.AccountBalance(store.RegistrarAccount(r.ID), r.Currency).Minor(),
 		CreatedAtMs: cluster.UnixMilli(r.CreatedAt), UpdatedAtMs: cluster.UnixMilli(r.UpdatedAt), LowBalanceMinor: r.LowBalanceMinor,
-		PinsCertificates: r.PinsCertificates, House: r.House, WasOpened: wasOpened(tx, r),
+		PinsCertificates: r.PinsCertificates, House: r.House, WasOpened: wasOpened(tx, r), IsAccessHeld: r.IsAccessHeld(),
 		ThinTlds: names(r.ThinTLDs), QueryRate: r.QueryRate, TransformRate: r.TransformRate, ChangeLimit: r.ChangeLimit, NoAutomation: r.NoAutomation,
 	}
 	for _, a := range r.OtherAccounts {

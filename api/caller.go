@@ -81,7 +81,7 @@ func (c *call) identify() error {
 		}
 		var found bool
 		if c.person, found = tx.ConsolePerson(owner.Registrar, owner.Name); !found {
-			return unauthenticated("the registrar is disabled")
+			return unauthenticated("the registrar is disabled, or waits for the registry's staff to admit it after a restore")
 		}
 		return nil
 	})

@@ -35,7 +35,7 @@ var ruleTopics = map[registry.ApprovalGroup]string{
 func ruleText(group registry.ApprovalGroup) string {
 	switch group {
 	case registry.ApproveRegistration:
-		return "The TLD's policy, or the registrar's limit, requires manual review"
+		return "The TLD's policy, the registrar's limit or a restore requires manual review"
 	case registry.ApprovePeople:
 		return "A second person approves " + ruleTopics[group] + ", and under any rule invitations of staff"
 	default:

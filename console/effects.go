@@ -170,8 +170,8 @@ func commandWarnings(tx *store.ReadTx, v *visible.View, body proto.Message) []st
 			return []string{plans.FinalDeletionText([]string{c.GetName()})}
 		}
 	case *fsmpb.DomainCreate:
-		if core.IsLostSale(tx, registry.DomainName(c.GetName())) {
-			return []string{"This name was sold in the time that a restore has dropped. Approve the order only if it is that customer's."}
+		if warning := core.WarnOfLostSale(tx, c); warning != "" {
+			return []string{warning}
 		}
 	case *fsmpb.PersonSet:
 		return personWarnings(v, c)

@@ -172,7 +172,7 @@ func proveTicket(req *request) (open *fsmpb.SessionOpen, err error) {
 func certificatePage(req *request) error {
 	open, err := proveCertificate(req)
 	if err == nil && req.viewer == nil {
-		err = forbidden("Your registrar is disabled")
+		err = forbidden("Your registrar is disabled, or waits for the registry's staff to admit it after a restore")
 	}
 	if err != nil {
 		if open != nil {

@@ -5,8 +5,8 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/holds"
+	"cadastre/query/visible"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // These pages are about the time that a restore of an older copy has dropped.
@@ -17,8 +17,8 @@ const (
 )
 
 func (req *request) readLostTime(registrar registry.RegistrarID) (lost *holds.LostTime, err error) {
-	err = req.view(func(tx *store.ReadTx) error {
-		lost = holds.ReadLostTime(tx, registrar)
+	err = req.readVisible(func(v *visible.View) error {
+		lost = v.ReadLostTime(registrar)
 		return nil
 	})
 	return lost, err

@@ -78,6 +78,9 @@ func registrarRow(tx *store.ReadTx, r *registry.Registrar) row {
 	}
 	state := cell{Text: r.State.String(), Value: r.State.String()}
 	switch shortage := shortageOf(tx, r); {
+	case r.IsAccessHeld():
+		state.Text += ", held after a restore"
+		state.Class = "st stop"
 	case r.State == registry.RegistrarTesting:
 		state.Class, state.URL = "st wait", accountPath(r, "onboarding")
 	case r.State != registry.RegistrarActive:

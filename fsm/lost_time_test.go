@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -57,10 +59,29 @@ func TestOrderOfTheHouseForALostSaleWaits(t *testing.T) {
 	expect(t, r, denied, `nic domain_create {"name": "own.example", "registrant": "holder"}`)
 	r.Must(order)
 	require(true, true)
+	r.View(func(tx *store.ReadTx) {
+		if core.WarnOfLostSale(tx, &fsmpb.DomainCreate{Name: "lost.example"}) == "" || core.WarnOfLostSale(tx, &fsmpb.DomainCreate{Name: "own.example"}) != "" {
+			t.Error("staff are to be warned of the kept name, and of no other")
+		}
+	})
 	r.Must(`staff approval_decide {"number": 1}`)
 	require(false, true)
 	r.Must(order, `staff approval_decide {"number": 2, "approve": true}`)
 	require(false, false)
+}
+
+func TestHoldEndsTheTokensOfItsRegistrar(t *testing.T) {
+	r := withHouse(t)
+	for _, registrar := range []string{"reg-a", "reg-b"} {
+		r.Must(`staff person_set {"name": "tom", "registrar": "`+registrar+`", "roles": [10]}`,
+			`staff api_token_create {"name": "tom", "registrar": "`+registrar+`", "token_sha256": `+sumOf(registrar)+`, "lifetime_seconds": 3600}`)
+	}
+	r.MustApply(asOffline(r.Command(`staff lost_time_hold {"registrars": [{"registrar": "reg-a", "changes": ["disabled"]}]}`)))
+	r.View(func(tx *store.ReadTx) {
+		if held, other := tx.LoginsOf("reg-a", "tom").APITokens, tx.LoginsOf("reg-b", "tom").APITokens; len(held) != 0 || len(other) != 1 {
+			t.Errorf("the held registrar has %d tokens, and the other %d", len(held), len(other))
+		}
+	})
 }
 
 func TestHeldRegistrarLosesNoName(t *testing.T) {

@@ -81,13 +81,14 @@ func (l *lostTime) compareWithNewest(ctx context.Context, plan *offsite.Plan, di
 // compare finds the registrars and the names. was is the restored state, and is the newest.
 func (l *lostTime) compare(ctx context.Context, was, is *store.ReadTx) (err error) {
 	peopleThen, peopleNow := listLogins(was), listLogins(is)
+	hasEndedToken := findEndedTokens(was, is)
 	for _, then := range was.Registrars() {
 		now, found := is.Registrar(then.ID)
 		if !found {
 			now = &registry.Registrar{}
 		}
 		changes := listAccessChanges(then, now)
-		if !reflect.DeepEqual(peopleThen[then.ID], peopleNow[then.ID]) {
+		if !reflect.DeepEqual(peopleThen[then.ID], peopleNow[then.ID]) || hasEndedToken[then.ID] {
 			changes = append(changes, string(registry.AccessPeople))
 		}
 		for _, held := range registry.AccessChanges() { // an earlier restore may have held it in the lost time
@@ -116,11 +117,8 @@ func (l *lostTime) compare(ctx context.Context, was, is *store.ReadTx) (err erro
 	return err
 }
 
-// isLostSale reports whether the restored state lacks a registration, and the registration was not deleted again.
+// isLostSale reports whether the restored state lacks a registration. A deleted one counts, since the intruder may have deleted it.
 func isLostSale(was *store.ReadTx, d *registry.Domain) bool {
-	if d.Phase == registry.PhaseRedemption || d.Phase == registry.PhasePendingDelete {
-		return false
-	}
 	restored, found := was.Domain(d.Name)
 	return !found || restored.ROID != d.ROID
 }
@@ -162,7 +160,22 @@ func listAccessChanges(then, now *registry.Registrar) (changes []string) {
 	return changes
 }
 
-// login is what lets one of a registrar's people in. API tokens are left out, because every restore holds them.
+// findEndedTokens returns the registrars that have an API token which was ended before its time in the lost time.
+func findEndedTokens(was, is *store.ReadTx) map[registry.RegistrarID]bool {
+	hasEnded := map[registry.RegistrarID]bool{}
+	was.EachLogins(func(then *registry.Logins) {
+		left := is.LoginsOf(then.Registrar, then.Name).APITokens
+		for _, token := range then.APITokens {
+			isLeft := slices.ContainsFunc(left, func(t registry.APIToken) bool { return bytes.Equal(t.SHA256, token.SHA256) })
+			if !isLeft && token.ExpiresAt.After(is.Now()) {
+				hasEnded[then.Registrar] = true
+			}
+		}
+	})
+	return hasEnded
+}
+
+// login is what lets one of a registrar's people into the console.
 type login struct {
 	person   registry.Person
 	passkeys [][]byte

@@ -22,6 +22,8 @@ type Proposal struct {
 	Cause string `json:"cause,omitempty"`
 	// Obstacle says why an approval would be refused now, if a rule on labels is in its way.
 	Obstacle string `json:"obstacle,omitempty"`
+	// Warning is what staff have to know before they approve.
+	Warning string `json:"warning,omitempty"`
 }
 
 // ProposalOf converts a proposal.
@@ -30,7 +32,7 @@ func ProposalOf(p *clusterpb.Proposal) Proposal {
 	d := Proposal{
 		Number: p.GetNumber(), State: state.String(), Rule: registry.ApprovalGroup(p.GetGroup()).String(), Author: p.GetAuthor(),
 		At: Time(p.GetAtMs()), Reason: p.GetReason(), Verb: p.GetVerb(), Details: p.GetDetails(), DecidedBy: p.GetDecidedBy(), DecidedAt: Time(p.GetDecidedAtMs()),
-		Cause: history.WhyEnded(state, registry.Code(p.GetCode())), Obstacle: p.GetObstacle(),
+		Cause: history.WhyEnded(state, registry.Code(p.GetCode())), Obstacle: p.GetObstacle(), Warning: p.GetWarning(),
 	}
 	switch state {
 	case registry.ProposalUrgent:

@@ -42,6 +42,7 @@ type Registrar struct {
 	OtherAccounts    []OtherAccount `json:"other_accounts"`
 
 	House           bool             `json:"house" doc:"It is the registry's own registrar."`
+	IsAccessHeld    bool             `json:"access_held,omitempty" doc:"A restore has shut it out until staff admit it."`
 	OwnCertificates []OwnCertificate `json:"own_certificates" doc:"Those of its certificates that the registry did not issue."`
 	Checklist       []ChecklistItem  `json:"checklist,omitempty" doc:"The steps of its onboarding. Lists leave them out."`
 	Tests           []ChecklistItem  `json:"technical_test,omitempty" doc:"The EPP operations of its technical test. Lists leave them out."`
@@ -89,6 +90,7 @@ func RegistrarOf(r *clusterpb.Registrar) Registrar {
 			len(r.GetCertificateSha256()) > 0, CreatedAt: Time(r.GetCreatedAtMs()), UpdatedAt: Time(r.GetUpdatedAtMs()),
 	}
 	d.PaymentReference = registry.PaymentReference(registry.RegistrarID(d.ID))
+	d.IsAccessHeld = r.GetIsAccessHeld()
 	d.OtherAccounts = []OtherAccount{}
 	for _, a := range r.GetOtherAccounts() {
 		d.OtherAccounts = append(d.OtherAccounts,

@@ -8500,8 +8500,10 @@ type Registrar struct {
 	House           bool                       `protobuf:"varint,950,opt,name=house,proto3" json:"house,omitempty"`
 	OwnCertificates []*fsmpb.PinnedCertificate `protobuf:"bytes,951,rep,name=own_certificates,json=ownCertificates,proto3" json:"own_certificates,omitempty"`
 	// Only GetRegistrar has the steps of onboarding, and the operations of the technical test.
-	Checklist     []*ChecklistItem `protobuf:"bytes,952,rep,name=checklist,proto3" json:"checklist,omitempty"`
-	Tests         []*ChecklistItem `protobuf:"bytes,953,rep,name=tests,proto3" json:"tests,omitempty"`
+	Checklist []*ChecklistItem `protobuf:"bytes,952,rep,name=checklist,proto3" json:"checklist,omitempty"`
+	Tests     []*ChecklistItem `protobuf:"bytes,953,rep,name=tests,proto3" json:"tests,omitempty"`
+	// A restore has shut it out until staff admit it.
+	IsAccessHeld  bool `protobuf:"varint,954,opt,name=is_access_held,json=isAccessHeld,proto3" json:"is_access_held,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8737,6 +8739,13 @@ func (x *Registrar) GetTests() []*ChecklistItem {
 		return x.Tests
 	}
 	return nil
+}
+
+func (x *Registrar) GetIsAccessHeld() bool {
+	if x != nil {
+		return x.IsAccessHeld
+	}
+	return false
 }
 
 // ChecklistItem is an onboarding.Item.
@@ -16791,7 +16800,9 @@ type Proposal struct {
 	// The registry.Code that says why it failed or is void.
 	Code uint32 `protobuf:"varint,11,opt,name=code,proto3" json:"code,omitempty"`
 	// Why an approval would fail now, if a rule on labels is in its way.
-	Obstacle      string `protobuf:"bytes,12,opt,name=obstacle,proto3" json:"obstacle,omitempty"`
+	Obstacle string `protobuf:"bytes,12,opt,name=obstacle,proto3" json:"obstacle,omitempty"`
+	// What staff have to know before they approve.
+	Warning       string `protobuf:"bytes,13,opt,name=warning,proto3" json:"warning,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -16906,6 +16917,13 @@ func (x *Proposal) GetCode() uint32 {
 func (x *Proposal) GetObstacle() string {
 	if x != nil {
 		return x.Obstacle
+	}
+	return ""
+}
+
+func (x *Proposal) GetWarning() string {
+	if x != nil {
+		return x.Warning
 	}
 	return ""
 }
@@ -24772,7 +24790,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\asponsor\x18\x02 \x01(\tR\asponsor\"f\n" +
 	"\x10ListTLDsResponse\x12,\n" +
 	"\x04tlds\x18\x01 \x03(\v2\x18.cadastre.cluster.v1.TLDR\x04tlds\x12$\n" +
-	"\rfeature_level\x18\x88\x04 \x01(\rR\ffeatureLevel\"\xbb\b\n" +
+	"\rfeature_level\x18\x88\x04 \x01(\rR\ffeatureLevel\"\xe2\b\n" +
 	"\tRegistrar\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04roid\x18\x02 \x01(\tR\x04roid\x12\x12\n" +
@@ -24805,7 +24823,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x05house\x18\xb6\a \x01(\bR\x05house\x12N\n" +
 	"\x10own_certificates\x18\xb7\a \x03(\v2\".cadastre.fsm.v1.PinnedCertificateR\x0fownCertificates\x12A\n" +
 	"\tchecklist\x18\xb8\a \x03(\v2\".cadastre.cluster.v1.ChecklistItemR\tchecklist\x129\n" +
-	"\x05tests\x18\xb9\a \x03(\v2\".cadastre.cluster.v1.ChecklistItemR\x05tests\"e\n" +
+	"\x05tests\x18\xb9\a \x03(\v2\".cadastre.cluster.v1.ChecklistItemR\x05tests\x12%\n" +
+	"\x0eis_access_held\x18\xba\a \x01(\bR\fisAccessHeld\"e\n" +
 	"\rChecklistItem\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x12\x12\n" +
@@ -25432,7 +25451,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\tproposals\x18\x01 \x03(\v2\x1d.cadastre.cluster.v1.ProposalR\tproposals\x124\n" +
 	"\x05rules\x18\x02 \x01(\v2\x1e.cadastre.fsm.v1.ApprovalRulesR\x05rules\x12\x1d\n" +
 	"\n" +
-	"next_after\x18\x03 \x01(\x04R\tnextAfter\"\xb4\x02\n" +
+	"next_after\x18\x03 \x01(\x04R\tnextAfter\"\xce\x02\n" +
 	"\bProposal\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\rR\x05group\x12\x14\n" +
@@ -25447,7 +25466,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\rdecided_at_ms\x18\n" +
 	" \x01(\x03R\vdecidedAtMs\x12\x12\n" +
 	"\x04code\x18\v \x01(\rR\x04code\x12\x1a\n" +
-	"\bobstacle\x18\f \x01(\tR\bobstacle\"y\n" +
+	"\bobstacle\x18\f \x01(\tR\bobstacle\x12\x18\n" +
+	"\awarning\x18\r \x01(\tR\awarning\"y\n" +
 	"\x15DecideProposalRequest\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x18\n" +
 	"\aapprove\x18\x02 \x01(\bR\aapprove\x12\x16\n" +

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -41,6 +43,7 @@ func (k *Checker) registrarOfLostTime(id string) {
 
 // lostTimeHold only takes rights away. The registrar or the TLD of a sale may itself have been lost.
 func (r *Context) lostTimeHold(c *fsmpb.LostTimeHold) (*fsmpb.Result, error) {
+	var held []registry.RegistrarID
 	for _, access := range c.GetRegistrars() {
 		old, found := r.tx.Registrar(registry.RegistrarID(access.GetRegistrar()))
 		if !found || r.HasVersion(old.ROID) {
@@ -50,7 +53,9 @@ func (r *Context) lostTimeHold(c *fsmpb.LostTimeHold) (*fsmpb.Result, error) {
 			return !slices.Contains(access.GetChanges(), string(change)) && !slices.Contains(old.LostAccessChanges, change)
 		})
 		r.putLostAccessChanges(old, changes)
+		held = append(held, old.ID)
 	}
+	r.endSecretsOfRegistrars(held...)
 	for _, sale := range c.GetSales() {
 		name := registry.DomainName(sale.GetName())
 		r.tx.PutLostSale(registry.LostSale{Name: name, Registrar: registry.RegistrarID(sale.GetRegistrar()), VariantKey: findVariantKey(&r.tx.ReadTx, name)})
@@ -118,6 +123,16 @@ func (r *Context) requireAccessUnheld() error {
 // IsLostSale reports whether a name, or a variant of it, is kept after a restore.
 func IsLostSale(tx *store.ReadTx, name registry.DomainName) bool {
 	return tx.HasLostSales() && len(tx.LostSalesOfVariants(name.Parent(), findVariantKey(tx, name))) > 0
+}
+
+// WarnOfLostSale returns what staff have to know before they approve a command, or "" unless it registers a kept name.
+func WarnOfLostSale(tx *store.ReadTx, body proto.Message) string {
+	create, isCreate := body.(*fsmpb.DomainCreate)
+	if !isCreate || !IsLostSale(tx, registry.DomainName(create.GetName())) {
+		return ""
+	}
+	return "This name was sold in the time that a restore has dropped. Approve the order only if this customer had bought it. " +
+		"Ask for their invoice or confirmation mail, or find their payment on your bank statement."
 }
 
 // needsStaffForLostSale reports whether a registration by the house registrar waits for staff. Anybody can order through

@@ -61,8 +61,13 @@ func (r *Context) onRegistrarStateChanged(old, next *registry.Registrar) {
 	if (old.State == registry.RegistrarDisabled) == (next.State == registry.RegistrarDisabled) || !r.Has(registry.LevelSecretsEnd) {
 		return
 	}
+	r.endSecretsOfRegistrars(next.ID)
+}
+
+// endSecretsOfRegistrars ends the sessions, tokens and invitations of the registrars' people.
+func (r *Context) endSecretsOfRegistrars(ids ...registry.RegistrarID) {
 	r.changeLogins(func(l *registry.Logins) {
-		if l.Registrar == next.ID {
+		if slices.Contains(ids, l.Registrar) {
 			l.Sessions = nil
 			l.APITokens = nil
 			l.Invitation = nil

@@ -59,7 +59,7 @@ func (h HeldRegistrar) DescribeChanges() (sentences []string) {
 		registry.AccessPassword:      "Its password changed.",
 		registry.AccessCertificates:  "Its certificates changed.",
 		registry.AccessNetworks:      "Its networks changed.",
-		registry.AccessPeople:        "Its people or their logins changed.",
+		registry.AccessPeople:        "Its people or their logins changed, or an API token was ended.",
 		registry.AccessAccreditation: "It lost an accreditation.",
 	}
 	for _, change := range h.Changes {

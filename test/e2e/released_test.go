@@ -206,7 +206,7 @@ func printingFiles() map[string]string {
 		"escrowcmd/report.go":                   "report send",
 		"nodecmd/drill.go":                      "backup verify",
 		"nodecmd/find_peers.go":                 "cluster recover",
-		"nodecmd/lost.go":                       "lost release",
+		"nodecmd/lost.go":                       "lost admit, lost release",
 		"nodecmd/node_file.go":                  "setup",
 		"nodecmd/node_rebuild.go":               "node rebuild",
 		"nodecmd/offline.go":                    "cluster recover",

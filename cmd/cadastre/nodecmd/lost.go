@@ -64,7 +64,8 @@ func newLostAdmitCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Use:   "admit REGISTRAR --reason TEXT",
 		Short: "Let a registrar log in again",
 		Long: `Ends the hold on a registrar's access. The registrar then has the state, password, certificates, networks and
-people of the restored copy. So first repeat what had changed, with "cadastre registrar set" and "cadastre person".`,
+people of the restored copy. So first repeat what had changed, with "cadastre registrar set" and "cadastre person".
+The hold has ended its API tokens and invitations, so its people need new ones.`,
 		Example: "  cadastre registrar set registrar-a --password-file password\n  cadastre lost admit registrar-a --reason 'it has a new password'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

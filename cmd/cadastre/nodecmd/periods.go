@@ -119,7 +119,7 @@ func periodsText(a *cli.App, p *holds.HeldPeriods) string {
 func holdsText(a *cli.App, periods holds.HeldPeriods) string {
 	text := "\nHeld back, as far as this registry uses them:\n"
 	for _, h := range holds.All() {
-		text += fmt.Sprintf("  %-8s %s\n           first:  %s\n           resume: %s\n", h.Name, h.Effect, h.Advice, h.Command)
+		text += fmt.Sprintf("  %-10s %s\n             first:  %s\n             resume: %s\n", h.Name, h.Effect, h.Advice, h.Command)
 	}
 	periods.Names = periods.Names[:min(len(periods.Names), namesAfterRestore)]
 	return text + "\n" + periodsText(a, &periods) +

@@ -51,7 +51,7 @@ func newRegistrarListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				if d.House {
 					d.CreditLimit = "house"
 				}
-				rows = append(rows, []string{d.ID, d.Name, d.State, strings.Join(d.TLDs, ","), d.Balance, d.CreditLimit, d.Currency})
+				rows = append(rows, []string{d.ID, d.Name, describeState(&d), strings.Join(d.TLDs, ","), d.Balance, d.CreditLimit, d.Currency})
 				for _, other := range d.OtherAccounts {
 					rows = append(rows, []string{d.ID, "", "", "", other.Balance, other.CreditLimit, other.Currency})
 				}

@@ -33,8 +33,15 @@ func newRegistrarShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	}
 }
 
+func describeState(d *jsondoc.Registrar) string {
+	if d.IsAccessHeld {
+		return d.State + ", held after a restore"
+	}
+	return d.State
+}
+
 func registrarText(a *cli.App, d *jsondoc.Registrar) string {
-	state := d.State
+	state := describeState(d)
 	credit := d.CreditLimit + " " + d.Currency
 	p := &d.Public
 	if d.House {

@@ -118,11 +118,15 @@ With --all it also lists the last 10000 that have ended.`,
 				if len(documents) == 0 {
 					return a.PrintList(documents, rows, "Nothing waits for a second person.")
 				}
+				warnings := ""
 				for i := range documents {
 					d := &documents[i]
+					if d.Warning != "" {
+						warnings += fmt.Sprintf("Proposal %d: %s\n", d.Number, d.Warning)
+					}
 					rows = append(rows, []string{fmt.Sprint(d.Number), d.State, d.Author, d.At, proposalText(d.Verb, d.Details), d.Reason})
 				}
-				return a.PrintList(documents, rows, a.FormatNameTable(rows))
+				return a.PrintList(documents, rows, a.FormatNameTable(rows)+warnings)
 			})
 		},
 	}
@@ -167,6 +171,9 @@ func shownProposalText(d *jsondoc.Proposal) string {
 		text += " (" + d.Cause + ")"
 	}
 	text += fmt.Sprintf("\n  %s %s\n  by %s at %s, because: %s", d.Verb, cli.Printable(d.Details), d.Author, d.At, cli.Printable(d.Reason))
+	if d.Warning != "" {
+		text += "\n  " + d.Warning
+	}
 	if d.Obstacle != "" {
 		text += "\n  it cannot be approved now: " + d.Obstacle
 	}

@@ -1,10 +1,13 @@
 soon status_lacks 'backup verify'
 refused 'the drill has failed' cadastre backup verify --recover registry.recovery --temp-dir /dev/null
 soon status_has 'failed its last'
+cadastre registrar create charlie --tld example --currency EUR --password-file /run/world/password
+await_copy
 before=$(date -u +%FT%T.%NZ)
 refused 'is not the host_key' cadastre backup verify --recover registry.recovery --storage-host-key "$(cat backup-login.pub)"
 cadastre backup verify --recover registry.recovery --before $before | grep 'does not count this drill'
 register 1 mistake.example
+cadastre registrar set charlie --state disabled
 cadastre contact erase jane --reason 'her request' --yes
 ssh 10.53.0.1 "openssl rand -hex 32 | install -o cadastre -m 600 /dev/stdin /etc/hook.key
 	printf '[webhooks]\nkey_file = \"/etc/hook.key\"\n' >> /etc/cadastre/node.toml; cat /etc/hook.key" > /run/world/hook.key
@@ -41,8 +44,11 @@ refused 2303 epp 2 info domain mistake.example
 require_erased
 signs_anew 2
 cadastre lost list | grep mistake.example
-status_has 'are kept for their registrars'
+soon status_has 'are kept for their registrars'
 cadastre lost release mistake.example --reason 'it was the mistake'
+soon status_has 'cadastre lost admit'
+cadastre registrar show charlie | grep 'held after a restore'
+cadastre lost admit charlie --reason 'it was disabled by mistake'
 cadastre lost list | grep 'no name is kept'
 ssh 10.53.0.2 cat /etc/cadastre/node-files/etc/hook.key | cmp - /run/world/hook.key
 ssh 10.53.0.1 '! grep hook.key /etc/cadastre/node.toml' # the edit was that of n1 alone
