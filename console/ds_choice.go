@@ -5,8 +5,8 @@ import (
 
 	"cadastre/admin/plans"
 	"cadastre/epp/orders"
+	"cadastre/query/namestate"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // Whoever gives a signed name a new name server or address decides about its DS records. A form that has the
@@ -57,19 +57,9 @@ func (o *ordering) withDSChoice(i *orderItem, want orders.Parts, how string) (or
 	return want, nil
 }
 
-// findSignedOwner returns the signed name that a host lies under and serves, or nil. Other users of the host are not
-// the business of its registrar.
-func findSignedOwner(tx *store.ReadTx, host *registry.Host) *registry.Domain {
-	d, found := tx.Domain(host.Superordinate)
-	if !found || !d.IsSigned() || !slices.Contains(d.NameServers, host.Name) {
-		return nil
-	}
-	return d
-}
-
 // dsChoiceFieldsOfHost returns the question for the form of a host. A change of a host cannot remove the records.
-func dsChoiceFieldsOfHost(tx *store.ReadTx, host *registry.Host) []field {
-	if findSignedOwner(tx, host) == nil {
+func (o *ordering) dsChoiceFieldsOfHost(host *registry.Host) []field {
+	if namestate.FindSignedOwner(o.tx, host) == nil {
 		return nil
 	}
 	choice := dsChoiceField()
@@ -77,10 +67,10 @@ func dsChoiceFieldsOfHost(tx *store.ReadTx, host *registry.Host) []field {
 	return []field{choice}
 }
 
-// requireDSChoiceOfHost asks about the DS records if a host gets new addresses, and its own signed name uses it.
-func (o *ordering) requireDSChoiceOfHost(host *registry.Host, added []string) error {
-	owner := findSignedOwner(o.tx, host)
-	if owner == nil || len(added) == 0 || o.entry(dsChoice) == keepDS {
+// requireDSChoiceOfHost asks about the DS records for a host that gets a new name or address, if its own signed name uses it.
+func (o *ordering) requireDSChoiceOfHost(host *registry.Host) error {
+	owner := namestate.FindSignedOwner(o.tx, host)
+	if owner == nil || o.entry(dsChoice) == keepDS {
 		return nil
 	}
 	return askAboutDS(dsChoice, "Choose to keep the records, or first remove or replace them on the name's page", string(owner.Name))

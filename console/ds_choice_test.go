@@ -41,6 +41,7 @@ func TestFormOfAHostAsksAboutTheDSRecordsOfItsName(t *testing.T) {
 	const path = "/do/host/update?name=ns.ds-host.example"
 	s.as(t, "tech-a").get(path).submit("Show", "addresses", "185.99.7.1").lacks(asksAboutDS)
 	s.epp(t, "registrar-a", "update", "domain", "ds-host.example", "--add-ns", "ns.ds-host.example")
+	s.as(t, "tech-a").get(path).submit("Show", "new", "ns.provider.invalid", "addresses", "").has(asksAboutDS + " ds-host.example")
 	asked := s.as(t, "tech-a").get(path).submit("Show", "addresses", "185.99.7.1").has(asksAboutDS + " ds-host.example")
 	asked.submit("Show", "former-ds", "keep").lacks(asksAboutDS).submit("Change ns.ds-host")
 	if info := s.epp(t, "registrar-a", "info", "host", "ns.ds-host.example"); !strings.Contains(info, "185.99.7.1") {

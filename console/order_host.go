@@ -25,7 +25,7 @@ func hostOrders() []order {
 			have := addresses
 			have.Value = strings.Join(asTexts(i.host.Addresses), " ")
 			name := field{Name: "new", Label: "Host name", Kind: fieldHost, Value: i.name, Required: true, Mono: true}
-			return slices.Concat([]field{name, have}, dsChoiceFieldsOfHost(o.tx, i.host), []field{clientStatusField(kind, i.statuses)})
+			return slices.Concat([]field{name, have}, o.dsChoiceFieldsOfHost(i.host), []field{clientStatusField(kind, i.statuses)})
 		},
 	}, {
 		kind: kind, verb: "delete", title: "Delete a host",
@@ -87,5 +87,8 @@ func composeHostUpdate(o *ordering, i *orderItem) error {
 		update.NewName, i.flags, o.next = string(name), append(i.flags, "--new-name", string(name)), pathTo("hosts", string(name))
 		i.shows("Host name", i.name, string(name))
 	}
-	return cmp.Or(err, o.requireDSChoiceOfHost(i.host, added))
+	if len(added) > 0 || update.NewName != "" {
+		return cmp.Or(err, o.requireDSChoiceOfHost(i.host))
+	}
+	return err
 }

@@ -3,6 +3,8 @@ package registry
 import (
 	"slices"
 	"strings"
+
+	"cadastre/registry/idn/unicode15"
 )
 
 // NeedsDSChoice reports whether these name servers give a signed name a new server or a new address. Only a person
@@ -22,7 +24,7 @@ func (d *Domain) NeedsDSChoice(servers []string, hosts ...HostAttribute) bool {
 	isNew := func(server string) bool {
 		name, addresses, _ := strings.Cut(server, " ")
 		isNewAddress := func(address string) bool { return !slices.Contains(present, name+" "+address) }
-		return !slices.Contains(present, name) || slices.ContainsFunc(strings.Fields(addresses), isNewAddress)
+		return !slices.Contains(present, name) || slices.ContainsFunc(strings.FieldsFunc(addresses, unicode15.IsSpace), isNewAddress)
 	}
 	return d.IsSigned() && slices.ContainsFunc(servers, isNew)
 }

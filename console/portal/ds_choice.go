@@ -4,8 +4,8 @@ import (
 	"net/http"
 
 	"cadastre/epp/orders"
+	"cadastre/query/mailbox"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // Whoever gives a signed name a new name server or address decides about its DS records. The form of the name
@@ -34,12 +34,8 @@ func (v *visit) dsChoiceFields() []field {
 func (v *visit) needsDSChoice(servers []registry.HostAttribute) bool {
 	var typed []string
 	var hosts []registry.HostAttribute
-	_ = v.view(func(tx *store.ReadTx) error { // without the hosts, every address counts as new
-		for _, name := range v.domain.NameServers {
-			if host, found := tx.Host(name); found {
-				hosts = append(hosts, registry.HostAttribute{Name: name, Addresses: host.Addresses})
-			}
-		}
+	_ = v.viewMailbox(func(m mailbox.View) error { // without the hosts, every address counts as new
+		hosts = m.ListHosts(v.domain)
 		return nil
 	})
 	for _, s := range servers {

@@ -29,7 +29,8 @@ func TestNewNameServersOfASignedNameNeedAChoice(t *testing.T) {
 	send("a.test").leadsTo(saved)
 	c.post(shop+"/dnssec", "records", "1"+digest).leadsTo(saved)
 	c.get(shop + "/servers").is(http.StatusOK).lacks("Please choose")
-	c.post(shop+"/servers", "servers", "ns1.a.test ns3.a.test").leadsTo(saved)
+	c.post(shop+"/servers", "servers", "ns1.a.test ns3.a.test").is(http.StatusUnprocessableEntity, "Nothing is saved yet")
+	c.post(shop+"/servers", "servers", "ns1.a.test ns3.a.test", dsChoice, keepDS).leadsTo(saved)
 	wantName("ns3.a.test", 1)
 
 	send("b.test").is(http.StatusUnprocessableEntity, "Nothing is saved yet", "Please choose", "ns2.b.test")

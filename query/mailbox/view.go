@@ -111,6 +111,16 @@ func (m View) Verification(d *registry.Domain) (isAwaited, canConfirm bool) {
 	return isAwaited, isAwaited && core.MayConfirmByLink(m.tx, c)
 }
 
+// ListHosts returns the host objects that a name uses, with their addresses.
+func (m View) ListHosts(d *registry.Domain) (hosts []registry.HostAttribute) {
+	for _, name := range d.NameServers {
+		if host, found := m.tx.Host(name); found {
+			hosts = append(hosts, registry.HostAttribute{Name: name, Addresses: host.Addresses})
+		}
+	}
+	return hosts
+}
+
 // OrphanServer returns a name server of the name that lies in a deleted name or has outlived its name, or "".
 func (m View) OrphanServer(d *registry.Domain) registry.DomainName {
 	servers := slices.Clone(d.NameServers)
