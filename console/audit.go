@@ -257,7 +257,8 @@ func (a *auditReader) sees(c *store.Change, isActorRequested bool) bool {
 const differenceWords = `a again and another asked automatically back be because by can change changed deleted dns ended expired extended
 failed for force from in into lapsed lift lifted lock locked manual not of out permanently put redirected register registrant registrar
 registry removed renew renewed request requested restore restored review submitted taken the time to transfer under until
-verification verified was went withdrawn without case names jan feb mar apr may jun jul aug sep oct nov dec`
+verification verified was went withdrawn without case names
+act could its kept longer over report waited jan feb mar apr may jun jul aug sep oct nov dec`
 
 // maySee reports false if sees refuses all changes with the traits.
 func (a *auditReader) maySee(t *store.ChangeTraits, isActorRequested bool) bool {

@@ -178,7 +178,9 @@ func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 		if m.Message = extensionText(p.v.zone, old, r); m.Message == "" {
 			return moment{}
 		}
-		m.Extensions = 1
+		if old.Domain.WaitsForRegistrar == r.Domain.WaitsForRegistrar { // the beginning and the end of a wait are always shown
+			m.Extensions = 1
+		}
 	}
 	m.Message += "."
 	if a, b := old.Domain, r.Domain; a != nil &&

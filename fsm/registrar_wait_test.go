@@ -227,3 +227,28 @@ func TestSuspendedRegistrarAnswersTransfers(t *testing.T) {
 	want(s, "sponsor after an approval", s.domain("leaves.example").Sponsor, "reg-b")
 	want(s, "sponsor without an answer", s.domain("silent.example").Sponsor, "reg-b")
 }
+
+func TestFreezeDuringTheWaitIsNotAddedToTheWeek(t *testing.T) {
+	s, _ := newLapsingScenario(t)
+	s.do(suspendA)
+	s.wait(days(20))
+	s.do(`operator! freeze {"on": true, "tld": "example"}`)
+	s.wait(days(10))
+	s.do(`operator! freeze {"tld": "example"}`)
+	s.wait(days(30))
+	s.do(activateA)
+	s.tickAll()
+	want(s, "is told", s.toldLastDay("reg-a", "kept.example").Equal(s.now.Add(days(7))), true)
+	s.wantDeletionAt("kept.example", s.now.Add(days(7)))
+}
+
+func TestRestoreOfANameThatStaffDeletedDoesNotWait(t *testing.T) {
+	s := newScenario(t, lapsingPolicy)
+	s.register("kept.example")
+	s.wait(days(10))
+	s.do(`operator! domain_server_delete {"name": "kept.example"}`)
+	s.do(`reg-a domain_restore_request {"name": "kept.example"}`)
+	s.do(suspendA)
+	s.wait(days(100))
+	want(s, "is free", s.domain("kept.example") == nil, true)
+}

@@ -108,9 +108,9 @@ func (tx *ReadTx) awaitedRegistrar(d *registry.Domain) (*registry.Registrar, boo
 	if !found || tld.IsFollowing() {
 		return nil, false
 	}
-	isRestorable := d.Phase == registry.PhaseRedemption && tld.Policy.RedemptionDays > 0 && !d.IsDeletedByStaff
+	isRestorable := d.Phase == registry.PhaseRedemption && tld.Policy.RedemptionDays > 0
 	lacksReport := d.Phase == registry.PhasePendingRestore && tx.FeatureLevel() >= registry.LevelWaitsUnchanged
-	if d.Phase != registry.PhaseNone && !isRestorable && !lacksReport {
+	if d.IsDeletedByStaff || (d.Phase != registry.PhaseNone && !isRestorable && !lacksReport) {
 		return nil, false
 	}
 	return tx.Registrar(d.Sponsor)

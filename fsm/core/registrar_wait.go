@@ -76,6 +76,7 @@ func (r *Context) continueWaking() {
 		if r.HasVersion(d.ROID) {
 			return false
 		}
+		d = r.WithStoppedTime(d) // so that a freeze during the wait is not added to the new deadline
 		next := *d
 		next.WaitsForRegistrar = false
 		if d.PausedAt.IsZero() { // a lock would add its whole length to a later deadline

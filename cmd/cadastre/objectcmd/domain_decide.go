@@ -267,10 +267,6 @@ func decide(
 			document["expires_at"] = cli.FormatTime(result.GetExpiresAtMs())
 			text += fmt.Sprintf(" Its term ends at %s.", document["expires_at"])
 		}
-		if _, hasTerm := document["expires_at"]; hasTerm && result.GetExpiresAtMs() <= result.GetTimeMs() {
-			text += "\nIt has expired and needs a renewal. Unless it is renewed automatically or a direct customer pays for it, run: cadastre domain renew " +
-				name + " --reason TEXT"
-		}
 		if result.GetPurges() || wanted.GetDomainServerDelete().GetNow() {
 			document["purged"] = true
 			text = name + " is deleted and will be purged within seconds."
@@ -287,6 +283,10 @@ func decide(
 			document["charged"] = registry.FormatAmount(result.GetChargedMinor(), result.GetCurrency())
 			document["currency"] = result.GetCurrency()
 			text += fmt.Sprintf(" Its registrar was charged %s %s.", document["charged"], result.GetCurrency())
+		}
+		if _, hasTerm := document["expires_at"]; hasTerm && result.GetExpiresAtMs() <= result.GetTimeMs() {
+			text += "\nIt has expired and needs a renewal. Unless it is renewed automatically or a direct customer pays for it, run: cadastre domain renew " +
+				name + " --reason TEXT"
 		}
 		return a.PrintResult(document, text)
 	})
