@@ -125,7 +125,7 @@ func listPlans(req *request) (*list, error) {
 
 func (req *request) planOfPath() (*clusterpb.Plan, error) {
 	number, _ := strconv.ParseUint(req.path("number"), 10, 64) // no plan has the number 0
-	p, err := plans.Get(req.ctx, req.admin, number)
+	p, err := plans.GetWithReason(req.ctx, req.admin, number)
 	if errors.Is(err, registry.CodeObjectDoesNotExist) {
 		return nil, notFound("There is no such plan")
 	}

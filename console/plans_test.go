@@ -35,6 +35,14 @@ func TestStoryFilteredNamesAreChangedAndThatIsUndone(t *testing.T) {
 	c.get("/domains?ns=ns1.hoster.invalid").has("many-1.example", "many-2.example")
 	c.get("/domains/many-1.example").has("support, approved by operator: wrong list")
 	s.as(t, "scoped").get("/plans/2/objects").is(404)
+
+	s.askSecondFor(t, "")
+	operator := s.as(t, "operator")
+	operator.get("/plans/1/objects").follow("Erase its reason").has("mistake")
+	if out := s.run(t, "note", "erase", "plan", "1", "--reason", "it names a person", "--yes"); !strings.Contains(out, "rased") {
+		t.Errorf("note erase prints %s", out)
+	}
+	operator.get("/plans").lacks("mistake")
 }
 
 func TestStoryNamesAreLockedAtLevel6(t *testing.T) {

@@ -10,7 +10,9 @@ import (
 const (
 	// numberSeparators may stand between any two characters of a number. They include the hyphens and the
 	// spaces that do not break a line.
-	numberSeparators = " -./()\u00a0\u202f\u2010\u2011\u2013"
+	numberSeparators = shortSeparators + "."
+	// shortSeparators lack the dot, so that the postal code 12100 is not found in the amount 121.00.
+	shortSeparators = " -/()\u00a0\u202f\u2010\u2011\u2013"
 	// maxSeparatorRun allows " - " and ") ".
 	maxSeparatorRun = 3
 	// minGroupedChars is the least length of a value that people split. A postal code of four digits
@@ -41,6 +43,10 @@ func (w wordRules) findNumber(text, compact string, from int) (start, end int) {
 	if compact == "" {
 		return -1, 0
 	}
+	separators := shortSeparators
+	if w.isLong(compact) {
+		separators = numberSeparators
+	}
 	first, _ := utf8.DecodeRuneInString(compact)
 	for start = from; ; start++ {
 		found := strings.IndexRune(text[start:], first)
@@ -48,7 +54,7 @@ func (w wordRules) findNumber(text, compact string, from int) (start, end int) {
 			return -1, 0
 		}
 		start += found
-		rest, isMatch := cutGrouped(text[start:], compact)
+		rest, isMatch := cutGrouped(text[start:], compact, separators)
 		end = len(text) - len(rest)
 		if isMatch && (w.isLong(compact) || (w.mayBeginWord(text, start) && !w.isInsideWord(text, end))) {
 			return start, end
@@ -57,10 +63,10 @@ func (w wordRules) findNumber(text, compact string, from int) (start, end int) {
 }
 
 // cutGrouped returns what follows the compact number at the beginning of a text, and whether the text begins with it.
-func cutGrouped(text, compact string) (rest string, isMatch bool) {
+func cutGrouped(text, compact, separators string) (rest string, isMatch bool) {
 	for _, wanted := range compact {
 		r, size := utf8.DecodeRuneInString(text)
-		for skipped := 0; skipped < maxSeparatorRun && strings.ContainsRune(numberSeparators, r); skipped++ {
+		for skipped := 0; skipped < maxSeparatorRun && strings.ContainsRune(separators, r); skipped++ {
 			text = text[size:]
 			r, size = utf8.DecodeRuneInString(text)
 		}

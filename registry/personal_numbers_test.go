@@ -9,7 +9,7 @@ import (
 func TestNumbersAreFoundHoweverTheyAreGrouped(t *testing.T) {
 	janet := &registry.Contact{
 		Voice: registry.Phone{Number: "+31.655544433"}, Fax: registry.Phone{Number: "+31.263334455"},
-		Postal: []registry.PostalInfo{{Name: "Janet Roe", PostalCode: "6865 QQ"}, {Name: "Janet Roe", PostalCode: "1210"}},
+		Postal: []registry.PostalInfo{{Name: "Janet Roe", PostalCode: "6865 QQ"}, {Name: "Janet Roe", PostalCode: "1210"}, {PostalCode: "24200"}},
 	}
 	values := registry.NewPersonalValues(registry.LevelSpacedNumbers)
 	values.Add(janet, registry.AllFields)
@@ -23,6 +23,7 @@ func TestNumbersAreFoundHoweverTheyAreGrouped(t *testing.T) {
 		"in 6865QQ, or 6865-qq":          "in [erased], or [erased]",
 		"our desk has +31 26 777 8899":   "",
 		"paid 12.10 for A16865QQ":        "",
+		"paid 242.00 in 242 00":          "paid 242.00 in [erased]",
 		"655 and then 544433":            "",
 	} {
 		if got := earlier.Redact(text); got != text {

@@ -50,7 +50,8 @@ func (tx *Tx) redactReasonsOfPlan(number uint64, redact func(*string)) {
 		return *text != former
 	}
 	if p, found := tx.Plan(number); found {
-		if former := p.Reason; isChanged(&p.Reason) {
+		former := p.Reason
+		if isChanged(&p.Reason) {
 			tx.PutPlan(p)
 			tx.beginPlanReason(number, former)
 		}

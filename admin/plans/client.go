@@ -81,12 +81,21 @@ func (p *Preview) Sample(limit int) (rows []*clusterpb.PlanRow) {
 
 // Get returns a plan without its objects.
 func Get(ctx context.Context, admin clusterpb.AdminClient, number uint64) (*clusterpb.Plan, error) {
-	if number == 0 {
-		return nil, core.NoSuchPlan(number)
+	return fetchPlan(ctx, admin, &clusterpb.PlansRequest{Plan: number})
+}
+
+// GetWithReason returns a plan with its reason. The node records that the caller has read the reason.
+func GetWithReason(ctx context.Context, admin clusterpb.AdminClient, number uint64) (*clusterpb.Plan, error) {
+	return fetchPlan(ctx, admin, &clusterpb.PlansRequest{Plan: number, Limit: 1})
+}
+
+func fetchPlan(ctx context.Context, admin clusterpb.AdminClient, request *clusterpb.PlansRequest) (*clusterpb.Plan, error) {
+	if request.GetPlan() == 0 {
+		return nil, core.NoSuchPlan(0)
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	response, err := admin.Plans(ctx, &clusterpb.PlansRequest{Plan: number})
+	response, err := admin.Plans(ctx, request)
 	if err != nil {
 		return nil, err
 	}

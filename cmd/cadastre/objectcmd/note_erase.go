@@ -72,7 +72,7 @@ func findTextToErase(ctx context.Context, client *cli.Client, name, which string
 	if err == nil || number == 0 {
 		return erase, v, err
 	}
-	p, err := plans.Get(ctx, client, number)
+	p, err := plans.GetWithReason(ctx, client, number)
 	if err != nil {
 		return nil, nil, cli.UserError(err)
 	}
