@@ -33,7 +33,7 @@ var untriedRemedies = map[string][]string{
 		"GossipRotationUnfinished", "MonthlyReportsUnsent", "MailRefused",
 	},
 	"TestUnderSystemd follows it, with a further machine":          {"FewVoters", "VoterMissing"},
-	"TestStoryRecoveryOverSFTP runs its command":                   {"DrillDue", "OffsiteHeld"},
+	"TestStoryRecoveryOverSFTP runs its command":                   {"DrillDue", "OffsiteHeld", "LostSalesKept", "RegistrarsHeld"},
 	"only the data of 0.2.0 can have such a record":                {"RecordLeftOut"},
 	"TestStoryStatusLeadsThroughAStolenAndALostKey runs its steps": {"ZoneKeys"},
 }

@@ -47,7 +47,7 @@ func TestStoryDeployedMetricsExist(t *testing.T) {
 	for _, name := range append(metricsOfSecondaries(t), "cadastre_pkcs11_up", "cadastre_pkcs11_login_stopped", "cadastre_metrics_failed", "cadastre_backup_failed", "cadastre_backup_last_seconds",
 		"cadastre_backup_state_seconds", "cadastre_backup_unusable_files", "cadastre_prober_lag_seconds", "cadastre_outage_seconds", "cadastre_billing_names_waiting",
 		"cadastre_acme_order_failed", "cadastre_acme_lifetime_used_ratio", "cadastre_registrar_surge_changes", "cadastre_restore_stopped_plan", "cadastre_tld_following", "cadastre_dns_secondary_held_back_seconds",
-		"cadastre_dns_secondary_is_validator", "cadastre_names_awaiting_registrar") {
+		"cadastre_dns_secondary_is_validator", "cadastre_names_awaiting_registrar", "cadastre_tld_frozen") {
 		exported[name] = true // in some conditions
 	}
 	for _, name := range []string{"open_deposits", "failed_attempts", "time_left_seconds", "last_watermark_seconds", "last_deposit_bytes", "last_deposit_names", "last_deposit_omitted_names"} {

@@ -231,7 +231,7 @@ func TestStoryRemedyOfEvenVoters(t *testing.T) {
 	awaitDSAt(t, c.Node("n4").DNS, "after.example")
 }
 
-// TestStoryRemediesOfHolds ends what a restore, a mass removal and a drain hold back.
+// TestStoryRemediesOfHolds ends what a restore, a mass removal, a freeze and a drain hold back.
 func TestStoryRemediesOfHolds(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1", "--clock", "manual")
@@ -252,6 +252,13 @@ func TestStoryRemediesOfHolds(t *testing.T) {
 	r := statusReader{t: t, cli: c.CLI}
 	r.run(r.remedy("ZoneHeld/example")[0])
 	r.await("ZoneHeld/example", false)
+
+	c.MustCLI("freeze", "on", "--tld", "example", "--reason", "a test")
+	r.run(r.remedy("TLDFrozen/example", "TEXT", "over")[0])
+	r.await("TLDFrozen/example", false)
+	c.MustCLI("freeze", "on", "--all", "--reason", "a test")
+	r.run(r.remedy("RegistryFrozen/cluster", "TEXT", "over")[0])
+	r.await("RegistryFrozen/cluster", false)
 
 	c.MustCLI("backup", "--out", backup)
 	o := killAll(t, c)
