@@ -41,6 +41,8 @@ type ReadTx struct {
 	openBlock atomic.Pointer[openBlock]
 	// passEntry is the result of archivedBefore, once that is known.
 	passEntry atomic.Uint64
+	// recalled is the latest result of RecallInView.
+	recalled atomic.Pointer[recalledValue]
 	readHelpers
 }
 

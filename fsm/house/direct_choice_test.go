@@ -148,6 +148,16 @@ func TestMoneyThatAwaitsAChoiceBuysNoOtherName(t *testing.T) {
 	s.wantAwaited("one 2027-07-29, two 2027-07-29")
 }
 
+func TestMoneyThatAwaitsAChoiceIsNotOfferedForRepayment(t *testing.T) {
+	s, request := halfPaidShop(t)
+	s.View(func(tx *store.ReadTx) {
+		p, _ := tx.PaymentRequest(request)
+		if r := invoice.RequestOf(tx, p); r.Balance != "12.10" || r.Reserved != "12.10" {
+			t.Errorf("of %s, %q are reserved", r.Balance, r.Reserved)
+		}
+	})
+}
+
 func TestChoiceOfTwoDeletedNamesIsBoughtWhole(t *testing.T) {
 	for way, goesOn := range map[string]func(s shop, order string){
 		"she pays the rest": func(s shop, order string) { s.paidOn("2027-11-07", 7260, order) },

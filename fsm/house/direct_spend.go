@@ -1,6 +1,7 @@
 package house
 
 import (
+	"reflect"
 	"slices"
 	"time"
 
@@ -62,6 +63,8 @@ type spending struct {
 	of map[string][]*line
 	// left is the money that is not spent now.
 	left money.Amount
+	// held is the part of left that is held for the names that await a choice.
+	held money.Amount
 	// spare is the part of left that is neither kept for a quoted name nor held for a choice.
 	spare money.Amount
 	// holderChooses is set from registry.LevelHolderChooses on.
@@ -115,6 +118,7 @@ func spend(tx *store.ReadTx, requests []*registry.PaymentRequest) *spending {
 	s.buyPaid(requests, isTaken)
 	s.buyOrdered(requests, isTaken)
 	unheld := s.holdForChoice(requests, isTaken)
+	s.held = s.left.Minus(unheld)
 	s.spare = s.shareOut(unheld, isTaken, func(l *line) bool { return l.isWanted(registry.WantQuoted) })
 	s.buyRestores(tx, isTaken)
 	s.shareOut(s.spare, isTaken, func(l *line) bool { return !l.isWanted(registry.WantQuoted) && !l.takesNoCredit })
@@ -245,14 +249,19 @@ func priceOf(lines []*line) (sum money.Amount) {
 	return sum
 }
 
-// requestsOfAccount returns the open requests of the account from which p is paid. The result always has p itself,
-// instead of a stored copy.
-func requestsOfAccount(tx *store.ReadTx, p *registry.PaymentRequest) []*registry.PaymentRequest {
+// readOpenRequests returns the stored open requests of the account from which p is paid.
+func readOpenRequests(tx *store.ReadTx, p *registry.PaymentRequest) []*registry.PaymentRequest {
 	limit := maxSharingRequests
 	if tx.FeatureLevel() < registry.LevelLapsesTogether {
 		limit = maxOpenRequests
 	}
-	all := tx.PaymentRequestsIf(store.OpenRequestsOfCustomer(p.CustomerNumber), limit, inCurrencyOf(p))
+	return tx.PaymentRequestsIf(store.OpenRequestsOfCustomer(p.CustomerNumber), limit, inCurrencyOf(p))
+}
+
+// requestsOfAccount returns the open requests of the account from which p is paid. The result always has p itself,
+// instead of a stored copy.
+func requestsOfAccount(tx *store.ReadTx, p *registry.PaymentRequest) []*registry.PaymentRequest {
+	all := readOpenRequests(tx, p)
 	if at := slices.IndexFunc(all, hasReference(p.Reference)); at >= 0 {
 		all[at] = p
 		return all
@@ -266,7 +275,35 @@ func spendingFor(tx *store.ReadTx, some ...*registry.PaymentRequest) *spending {
 	if !tx.MoneyOf(some[0]).Credit.IsPositive() {
 		return spend(tx, some)
 	}
+	if s := recallSpending(tx, some[0]); s != nil {
+		return s
+	}
 	return spend(tx, requestsOfAccount(tx, some[0]))
+}
+
+// recallSpending lets all requests on a page share one spending of their account. The caller must not change it. It
+// returns nil while a command is applied, and unless p is an open request as it is stored.
+func recallSpending(tx *store.ReadTx, p *registry.PaymentRequest) *spending {
+	type accountKey struct {
+		customer uint64
+		currency string
+	}
+	type account struct {
+		requests []*registry.PaymentRequest
+		spending *spending
+	}
+	known := store.RecallInView(tx, accountKey{p.CustomerNumber, p.Currency}, func() (read account) {
+		read.requests = readOpenRequests(tx, p)
+		if len(read.requests) > 0 {
+			read.spending = spend(tx, read.requests)
+		}
+		return read
+	})
+	at := slices.IndexFunc(known.requests, hasReference(p.Reference))
+	if at < 0 || !reflect.DeepEqual(known.requests[at], p) {
+		return nil
+	}
+	return known.spending
 }
 
 // spendingOf is spendingFor for a caller who looks only at the given requests. The account's other requests are not
@@ -341,12 +378,14 @@ func SpareCredit(tx *store.ReadTx, p *registry.PaymentRequest) money.Amount {
 	return spendingFor(tx, p).spare
 }
 
-// ReservedCredit returns the money of a request's customer that belongs to paid orders which have to wait.
+// ReservedCredit returns the money of a request's customer that belongs to paid orders which have to wait, or keeps names
+// that await a choice.
 func ReservedCredit(tx *store.ReadTx, p *registry.PaymentRequest) money.Amount {
 	if p.CustomerNumber == 0 {
 		return money.Amount{}
 	}
-	return tx.MoneyOf(p).Credit.AtLeastZero().Minus(spendingFor(tx, p).left)
+	s := spendingFor(tx, p)
+	return tx.MoneyOf(p).Credit.AtLeastZero().Minus(s.left).Plus(s.held)
 }
 
 // HasItemForSale reports whether the Standing of a request has items. It does not read the customer's account.
