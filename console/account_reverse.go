@@ -77,10 +77,11 @@ func (req *request) planAmountCorrection(paid *invoice.PaymentRequest) (*plan, e
 	}
 	return &plan{
 		Button: "Take back " + wrong + " and book " + right, Dangerous: true, NoReason: true, Next: customerAddress(paid.Customer),
-		Rows:  []difference{{Subject: "Payment for " + paid.Reference, Before: wrong, After: right}},
-		Notes: []string{"The right amount counts on the day of the wrong one. The customer is asked to pay only if it is too little."},
-		Lines: []string{commandLine("billing", "reverse", paid.Reference, fmt.Sprint(number), "--amount", req.value("amount"), "--reason", req.value("text"))},
-		Try:   try,
+		Rows:     []difference{{Subject: "Payment for " + paid.Reference + " (" + itemsText(paid) + ")", Before: wrong, After: right}},
+		Warnings: warnOfTwiceThePrice(paid, amount),
+		Notes:    []string{"The right amount counts on the day of the wrong one. The customer is asked to pay only if it is too little."},
+		Lines:    []string{commandLine("billing", "reverse", paid.Reference, fmt.Sprint(number), "--amount", req.value("amount"), "--reason", req.value("text"))},
+		Try:      try,
 		Do: func() (*outcome, error) {
 			if err := try(); err != nil { // the books may have changed since the preview
 				return nil, err

@@ -172,7 +172,8 @@ func (p *customerPage) toDoSection() recordSection {
 			add(held.Sentence(), "Show the request", requestAddress(r.Reference))
 		}
 		if r.OffersChoice() {
-			add("Ask which names of "+r.Reference+" the customer wants to keep.", "Choose names", withQuery(chooseNamesPath, "request", r.Reference))
+			add("If the customer tells you which names of "+r.Reference+" they want, choose those.",
+				"Choose names", withQuery(chooseNamesPath, "request", r.Reference))
 		}
 		if r.State == invoice.RequestUnpaid && r.Order == "" {
 			due := strings.TrimSuffix(r.Due+" "+r.Currency+" due by "+longDay(r.PayBy), " due by ")

@@ -63,6 +63,28 @@ func excessWarnings(r *invoice.PaymentRequest, paid money.Amount) []string {
 	}
 }
 
+// warnOfReservedMoney warns of a repayment that takes money with which names wait.
+func warnOfReservedMoney(r *invoice.PaymentRequest, repaid money.Amount) []string {
+	free, _ := registry.ParseAmount(invoice.Repayable(r.Balance, r.Reserved, r.Currency), r.Currency) // it is 0 if nothing is free
+	if r.Reserved == "" || !money.Of(free).Less(repaid) {
+		return nil
+	}
+	return []string{"Names wait with " + groupDigits(r.Reserved) + " " + r.Currency + " of this money. If you pay it back, the customer can lose them."}
+}
+
+// warnOfTwiceThePrice warns of a corrected amount that is at least twice the price of all names of its request.
+func warnOfTwiceThePrice(r *invoice.PaymentRequest, paid money.Amount) []string {
+	var price money.Amount
+	for _, item := range r.Items {
+		minor, _ := registry.ParseAmount(item.Price, r.Currency) // cannot fail: package invoice formatted the amount
+		price = price.Plus(money.Of(minor))
+	}
+	if paid.Less(price.Times(2)) {
+		return nil
+	}
+	return []string{"The names cost only " + formatMoney(price, r.Currency) + ". Check the amount."}
+}
+
 const (
 	// saleTimeout is how long the answer to a booking waits for the tick that spends the money. That
 	// tick follows at once, unless the registry is busy.

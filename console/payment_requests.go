@@ -167,13 +167,15 @@ func (req *request) planRequestBooking(verb string) (*plan, error) {
 	amount := formatMoney(money.Of(book.GetAmountMinor()), r.Currency)
 	button := "Book " + amount
 	done := "Booked " + amount + "."
+	warnings := excessWarnings(r, money.Of(book.GetAmountMinor()))
 	if verb == "repay" {
+		warnings = warnOfReservedMoney(r, money.Of(book.GetAmountMinor()).Neg())
 		repaid := formatMoney(money.Of(book.GetAmountMinor()).Neg(), r.Currency)
 		button = "Record a repayment of " + repaid
 		done = "Recorded a repayment of " + repaid + "."
 	}
 	return &plan{
-		Button: button, Dangerous: true, Warnings: excessWarnings(r, money.Of(book.GetAmountMinor())), Commands: []*fsmpb.Command{command},
+		Button: button, Dangerous: true, Warnings: warnings, Commands: []*fsmpb.Command{command},
 		Do: func() (*outcome, error) {
 			result, err := req.execute(command)
 			if number := result.GetWaitingPayment(); number != 0 {

@@ -27,6 +27,9 @@ func (v *visit) choiceSections(m mailbox.View, c *invoice.NameChoice) []section 
 	} else if c.Credit.IsPositive() {
 		s.Warning = v.text("renew.credit_waits", "amount", v.price(c.Credit, c.Currency))
 	}
+	if c.Credit.IsPositive() {
+		s.Text = append(s.Text, v.text("renew.credit_pays"))
+	}
 	if !c.KeptUntil.IsZero() {
 		s.Text = append(s.Text, v.text("renew.kept_until", "date", v.date(c.KeptUntil)))
 	}

@@ -37,6 +37,7 @@ func (v *visit) reachesRequest(own invoice.SiteCustomer) (found bool) {
 func listPayments(v *visit) (*page, error) {
 	due, paid, void := section{Title: v.text("payments.open")}, section{Title: v.text("payments.done")}, section{Title: v.text("payments.old"), IsFolded: true}
 	var choices []section
+	var credits []string
 	err := v.viewOwnContacts(func(m mailbox.View, contacts []*registry.Contact) {
 		own := m.Payments()
 		requests := own.RequestsOfApplications()
@@ -56,8 +57,12 @@ func listPayments(v *visit) (*page, error) {
 			s := &paid
 			if state := invoice.StateOf(p, b.Standing); state == invoice.RequestUnpaid {
 				s = &due
-			} else if state == invoice.RequestVoid && !b.Balance.IsPositive() && len(own.Invoices(p)) == 0 {
+			} else if state == invoice.RequestVoid && len(own.Invoices(p)) == 0 {
 				s = &void
+				if b.Balance.IsPositive() { // the folded section would hide it
+					credits = append(credits, v.describePayer(m, p)...)
+					credits = append(credits, v.text("payments.credit", "amount", v.price(b.Balance, p.Currency)))
+				}
 			}
 			s.Items = append(s.Items, v.listedRequest(m, p, b))
 		}
@@ -69,6 +74,7 @@ func listPayments(v *visit) (*page, error) {
 	} else if due.Items == nil {
 		due.Text = v.texts("payments.nothing_due")
 	}
+	due.Text = append(due.Text, credits...)
 	rest := slices.DeleteFunc([]section{paid, void}, func(s section) bool { return s.Items == nil && s.Warning == "" })
 	return &page{Title: v.text("payments.title"), Sections: slices.Concat([]section{due}, choices, rest)}, err
 }
@@ -213,7 +219,9 @@ func showPayment(v *visit) (*page, error) {
 		b := own.Bill(v.payment)
 		file := pathTo("payments", v.payment.Reference, "pdf")
 		s = v.billSection(v.payment, b)
-		choice = v.choiceSections(m, own.ChoiceOf(v.payment))
+		if b.AwaitsChoice || !b.IsCovered() {
+			choice = v.choiceSections(m, own.ChoiceOf(v.payment))
+		}
 		if why := v.explainNoAmount(own, v.payment, b); why != "" {
 			s = section{Text: []string{why}}
 		} else if b.Due.IsPositive() {

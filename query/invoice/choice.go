@@ -141,11 +141,12 @@ func (c *NameChoice) IsWorthOffering() bool {
 
 // Ticked returns the names that are ticked when the choice is opened. They are those of the earlier choice. Without one,
 // they are the names that are not deleted. But nothing is proposed while money waits, since that would be a guess.
+// An order for other names is then no earlier choice, and a tick at them would spend that money.
 func (c *NameChoice) Ticked() (names []string) {
-	hasChosen := slices.ContainsFunc(c.Names, func(name DueName) bool { return name.wasOrdered })
+	hasChosen := slices.ContainsFunc(c.Names, func(name DueName) bool { return name.wasOrdered && (name.IsCovered || c.Credit.IsZero()) })
 	for _, name := range c.Names {
 		isProposed := !hasChosen && c.Credit.IsZero() && name.Operation == registry.OperationRenew
-		if name.wasOrdered || isProposed {
+		if (hasChosen && name.wasOrdered) || isProposed {
 			names = append(names, string(name.Name))
 		}
 	}

@@ -28,6 +28,10 @@ func (r *PaymentRequest) PlanCorrection(row uint64, right money.Amount, reason s
 	if at < 0 || !writtenAmount(r.Payments[at].Amount, r.Currency).IsPositive() {
 		return nil, refuse(registry.CodeParameterRange, "row", fmt.Sprint(row), "this is no payment for "+r.Reference)
 	}
+	if number := r.Payments[at].BankPayment; number != 0 {
+		return nil, refuse(registry.CodeParameterPolicy, "amount", "",
+			fmt.Sprintf("the amount comes from a bank statement, so it is not mistyped; if the money is somebody else's, unassign payment %d", number))
+	}
 	wrong := writtenAmount(r.Payments[at].Amount, r.Currency)
 	if right == wrong {
 		return nil, refuse(registry.CodeParameterRange, "amount", right.Format(r.Currency), "this amount is booked already")

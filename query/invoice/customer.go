@@ -29,7 +29,7 @@ type Customer struct {
 type CustomerAccount struct {
 	Currency string `json:"currency"`
 	Credit   string `json:"credit" doc:"What the customer can spend. It is negative if they owe money."`
-	Reserved string `json:"reserved,omitempty" doc:"The part of the credit that pays for orders which have to wait. If you pay it back, their names can be lost."`
+	Reserved string `json:"reserved,omitempty" doc:"The part of the credit that pays for orders which have to wait, or keeps names until the customer chooses. If you pay it back, those names can be lost."`
 	Refund   string `json:"refund" doc:"What is to be paid back to the customer, and buys nothing."`
 	Request  string `json:"payment_request" doc:"The request that shows it, and on which to record a repayment."`
 }

@@ -34,7 +34,7 @@ type PaymentRequest struct {
 	Currency    string           `json:"currency"`
 	Due         string           `json:"due" doc:"What is still to be paid, with tax and less the customer's credit."`
 	Balance     string           `json:"balance" doc:"The customer's money that has bought nothing, shown with their request that was paid last. It is negative if a payment was taken back after its sale."`
-	Reserved    string           `json:"reserved,omitempty" doc:"The part of the balance that pays for orders which have to wait. If you pay it back, their names can be lost."`
+	Reserved    string           `json:"reserved,omitempty" doc:"The part of the balance that pays for orders which have to wait, or keeps names until the customer chooses. If you pay it back, those names can be lost."`
 	Items       []RequestItem    `json:"items"`
 	Payments    []RequestPayment `json:"payments"`
 	Invoices    []Invoice        `json:"invoices"`
@@ -58,10 +58,11 @@ type RequestItem struct {
 
 // RequestPayment is money that came or went with the reference of a request.
 type RequestPayment struct {
-	Row       uint64 `json:"row" doc:"Its row in the ledger of the house registrar."`
-	Day       string `json:"day"`
-	Amount    string `json:"amount" doc:"It is negative for a repayment or a reversal."`
-	Reference string `json:"reference,omitempty" doc:"That of the bank or the payment provider."`
+	Row         uint64 `json:"row" doc:"Its row in the ledger of the house registrar."`
+	Day         string `json:"day"`
+	Amount      string `json:"amount" doc:"It is negative for a repayment or a reversal."`
+	Reference   string `json:"reference,omitempty" doc:"That of the bank or the payment provider."`
+	BankPayment uint64 `json:"bank_payment,omitempty" doc:"Its number among the payments of bank statements, if it came from one."`
 }
 
 // StateOf returns the state of the request p with the standing s: RequestUnpaid, RequestPaid,
@@ -107,7 +108,7 @@ func (r *PaymentRequest) Remarks() (sentences []string) {
 		sentences = append(sentences, "The customer is asked to pay the order "+r.Order+" instead of "+r.Reference+".")
 	}
 	if r.Reserved != "" {
-		sentences = append(sentences, "Do not pay back "+r.Reserved+" "+r.Currency+" of the balance of "+r.Reference+": an order waits with that money.")
+		sentences = append(sentences, "Do not pay back "+r.Reserved+" "+r.Currency+" of the balance of "+r.Reference+": names wait with that money.")
 	}
 	return sentences
 }
@@ -150,11 +151,12 @@ func RequestOf(tx *store.ReadTx, p *registry.PaymentRequest) PaymentRequest {
 		r.Items = append(r.Items, shown)
 	}
 	for _, row := range tx.RequestPayments(p.Reference) {
+		bankPayment := tx.BankPaymentOfRow(row)
 		if row.To == store.AccountBank {
 			row.Amount = row.Amount.Neg()
 		}
-		r.Payments = append(r.Payments,
-			RequestPayment{row.Number, cmp.Or(row.BookedOn, calendar.Day(row.At)).Format(time.DateOnly), amount(row.Amount.Minor()), row.Reference})
+		day := cmp.Or(row.BookedOn, calendar.Day(row.At)).Format(time.DateOnly)
+		r.Payments = append(r.Payments, RequestPayment{row.Number, day, amount(row.Amount.Minor()), row.Reference, bankPayment})
 	}
 	for _, i := range tx.RequestInvoices(p.Reference) {
 		r.Invoices = append(r.Invoices, Summary(i))

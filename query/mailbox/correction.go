@@ -31,11 +31,16 @@ func (c Correction) MayBeSomebodyElse(tx *store.ReadTx) bool {
 }
 
 // OtherContacts returns the customer's contacts beside Old. It leaves out namesakes, who have an
-// identity number that is neither the old nor the new one.
+// identity number that is neither the old nor the new one. If Old has no number and the others have several,
+// nobody knows which of them is meant, so it leaves out all that have one.
 func (c Correction) OtherContacts(tx *store.ReadTx) []*registry.Contact {
-	return CustomerOf(tx, c.Old).Those(func(other *registry.Contact) bool {
-		isNamesake := other.Identity.Key() != c.Old.Identity.Key() && core.AreOtherPeople(other.Identity, c.Wanted.Identity)
-		return other.ROID != c.Old.ROID && !isNamesake
+	others := CustomerOf(tx, c.Old).Those(func(other *registry.Contact) bool { return other.ROID != c.Old.ROID })
+	return slices.DeleteFunc(slices.Clone(others), func(other *registry.Contact) bool {
+		if key := other.Identity.Key(); key == c.Old.Identity.Key() || key == c.Wanted.Identity.Key() {
+			return false
+		}
+		isSomebodyElse := func(third *registry.Contact) bool { return core.AreOtherPeople(other.Identity, third.Identity) }
+		return isSomebodyElse(c.Wanted) || slices.ContainsFunc(others, isSomebodyElse)
 	})
 }
 

@@ -47,11 +47,14 @@ func TestCorrectionSparesANamesakeWithAnotherNumber(t *testing.T) {
 		{"jan-a1", "AA111", "[jan-a2 jan-none]"},
 		{"jan-a1", "AA112", "[jan-a2 jan-none]"},
 		{"jan-none", "BB222", "[jan-b]"},
+		{"jan-none", "", "[]"},
 	} {
 		r.View(func(tx *store.ReadTx) {
 			old, _ := tx.Contact(registry.ContactID(test.id))
 			wanted := *old
-			wanted.Identity = registry.IdentityNumber{Type: "passport", Country: "NL", Number: test.newNumber}
+			if test.newNumber != "" {
+				wanted.Identity = registry.IdentityNumber{Type: "passport", Country: "NL", Number: test.newNumber}
+			}
 			var reached []registry.ContactID
 			for _, c := range (mailbox.Correction{Old: old, Wanted: &wanted}).OtherContacts(tx) {
 				reached = append(reached, c.ID)
