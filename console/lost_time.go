@@ -4,8 +4,6 @@ import (
 	"strings"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/query/holds"
-	"cadastre/query/visible"
 	"cadastre/registry"
 )
 
@@ -15,14 +13,6 @@ const (
 	heldRegistrarsPath = "/held-registrars"
 	lostSalesPath      = "/lost-sales"
 )
-
-func (req *request) readLostTime(registrar registry.RegistrarID) (lost *holds.LostTime, err error) {
-	err = req.readVisible(func(v *visible.View) error {
-		lost = v.ReadLostTime(registrar)
-		return nil
-	})
-	return lost, err
-}
 
 // linkIfAllowed returns a cell with a link, or an empty one for somebody who may not open the page at path.
 func (req *request) linkIfAllowed(text, path string, query ...string) cell {

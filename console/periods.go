@@ -25,6 +25,14 @@ func periodRoutes() []route {
 	}
 }
 
+func (req *request) readLostTime(registrar registry.RegistrarID) (lost *holds.LostTime, err error) {
+	err = req.view(func(tx *store.ReadTx) error {
+		lost = holds.ReadLostTime(tx, registrar)
+		return nil
+	})
+	return lost, err
+}
+
 func countHolds(_ *request, tx *store.ReadTx) int { return len(holds.InForce(tx)) }
 
 // restoreNotice returns the notice on a registrar's page that periods stand still after a restore
