@@ -168,12 +168,16 @@ func (p *customerPage) toDoSection() recordSection {
 		t.Rows = append(t.Rows, row{Cells: []cell{{Text: text}, linkCell(p.allowedLink(action, address))}})
 	}
 	for _, r := range p.requests {
+		choice := withQuery(chooseNamesPath, "request", r.Reference)
 		for _, held := range r.Held {
-			add(held.Sentence(), "Show the request", requestAddress(r.Reference))
+			if held.AwaitsChoice {
+				add(held.Sentence(), "Choose names", choice)
+			} else {
+				add(held.Sentence(), "Show the request", requestAddress(r.Reference))
+			}
 		}
-		if r.OffersChoice() {
-			add("If the customer tells you which names of "+r.Reference+" they want, choose those.",
-				"Choose names", withQuery(chooseNamesPath, "request", r.Reference))
+		if r.OffersChoice() && !slices.ContainsFunc(r.Held, func(h invoice.UnpaidName) bool { return h.AwaitsChoice }) {
+			add("If the customer wants only some names of "+r.Reference+", choose those.", "Choose names", choice)
 		}
 		if r.State == invoice.RequestUnpaid && r.Order == "" {
 			due := strings.TrimSuffix(r.Due+" "+r.Currency+" due by "+longDay(r.PayBy), " due by ")
