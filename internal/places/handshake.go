@@ -12,8 +12,9 @@ import (
 // up. Post-quantum keys and a long chain of certificates take a third of it.
 const MaxHandshakeBytes = 32 << 10
 
-// Handshake makes the server's side of a TLS handshake on the place's connection. Each step of the
-// client counts as a use of the place, and the pool notes a failure.
+// Handshake makes the server's side of a TLS handshake on the place's connection. The pool notes a failure.
+//
+// The place is used whenever the server answers, so it stays silent until a whole ClientHello is there.
 func (place *Place) Handshake(ctx context.Context, raw net.Conn, config *tls.Config) (*tls.Conn, error) {
 	watched := &handshakeConn{Conn: raw, place: place}
 	conn := tls.Server(watched, config)
@@ -22,10 +23,11 @@ func (place *Place) Handshake(ctx context.Context, raw net.Conn, config *tls.Con
 		return nil, err
 	}
 	watched.isDone = true
+	place.Touch(time.Now())
 	return conn, nil
 }
 
-// handshakeConn watches what is read until the handshake is done.
+// handshakeConn watches the traffic until the handshake is done.
 type handshakeConn struct {
 	net.Conn
 	place     *Place
@@ -42,6 +44,12 @@ func (c *handshakeConn) Read(p []byte) (int, error) {
 	}
 	n, err := c.Conn.Read(p[:min(len(p), MaxHandshakeBytes-c.readBytes)])
 	c.readBytes += n
-	c.place.Touch(time.Now())
 	return n, err
+}
+
+func (c *handshakeConn) Write(p []byte) (int, error) {
+	if !c.isDone {
+		c.place.Touch(time.Now())
+	}
+	return c.Conn.Write(p)
 }

@@ -47,6 +47,18 @@ func TestFailedHandshakesAreCountedAndFewAreLogged(t *testing.T) {
 	}
 }
 
+func TestAPartOfAHelloIsSilence(t *testing.T) {
+	server, client := net.Pipe()
+	place := newPool(1, 1).Enter(addressIn(1), server)
+	go func() {
+		_, _ = client.Write([]byte{22})
+		_ = client.Close()
+	}()
+	if _, err := place.Handshake(t.Context(), server, &tls.Config{}); err == nil || !place.isSilent.Load() {
+		t.Errorf("the handshake ends with %v, and the place is silent: %t", err, place.isSilent.Load())
+	}
+}
+
 func TestALongHandshakeIsCutOff(t *testing.T) {
 	record := append([]byte{22, 3, 1, 0x40, 0}, make([]byte, 0x4000)...)
 	copy(record[5:], []byte{1, 0, 0xff, 0xff}) // a ClientHello of 64 KiB

@@ -32,21 +32,33 @@ type notes struct {
 	logger                    *slog.Logger
 	refused, failedHandshakes atomic.Uint64
 	// Certificates have lines of their own, so that scanners do not hide a registrar's problem.
-	refusalLog, handshakeLog, certificateLog *rate.Limiter
+	shareLog, fullLog, handshakeLog, certificateLog *rate.Limiter
 }
 
 func newNotes(logger *slog.Logger) *notes {
 	every := rate.Every(logInterval)
 	return &notes{
-		logger: logger, refusalLog: rate.NewLimiter(every, 1),
+		logger: logger, shareLog: rate.NewLimiter(every, 1), fullLog: rate.NewLimiter(every, 1),
 		handshakeLog: rate.NewLimiter(every, handshakeLines), certificateLog: rate.NewLimiter(every, handshakeLines),
 	}
 }
 
-func (n *notes) noteRefusal(client netip.Addr) {
+func (n *notes) noteShareUsedUp(client netip.Addr) {
 	total := n.refused.Add(1)
-	if n.refusalLog.Allow() {
-		n.logger.Warn("client over the limit refused or displaced", "client", client, "total", total)
+	if n.shareLog.Allow() {
+		n.logger.Warn("client over its limit refused", "client", client, "total", total)
+	}
+}
+
+// noteFull counts a client that got no place, or gave way.
+func (n *notes) noteFull(client netip.Addr, limit int) {
+	n.refused.Add(1)
+	n.logFull(client, limit)
+}
+
+func (n *notes) logFull(client netip.Addr, limit int) {
+	if n.fullLog.Allow() {
+		n.logger.Warn("port is full; its places follow from memory_mb", "places", limit, "client", client, "total", n.refused.Load())
 	}
 }
 

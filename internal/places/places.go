@@ -5,6 +5,7 @@
 package places
 
 import (
+	"context"
 	"io"
 	"log/slog"
 	"net/netip"
@@ -13,20 +14,36 @@ import (
 	"sync/atomic"
 	"time"
 
+	"cadastre/internal/pause"
 	"cadastre/internal/prefixlimit"
 )
 
-// Pool has a number of places, and a share of them for each client.
-type Pool struct {
-	limit  int
-	shares *prefixlimit.Connections
+const (
+	// SpareDivisor gives a room an eighth more places, which only Resize can take. So an occupant
+	// that grows for a moment displaces nobody, even if the room is full.
+	SpareDivisor = 8
+	// queueRetry is the pause between two looks for a place.
+	queueRetry = 2 * time.Millisecond
+)
+
+// Room is a number of places. Several pools may share one, so that each can use what the others
+// leave free. Their occupants then give way to each other.
+type Room struct {
+	limit int
 	// began is the origin of the places' times, which a step of the wall clock does not change.
 	began time.Time
-	notes *notes
 
-	mu        sync.Mutex // guards what follows, and the client of each place
+	mu        sync.Mutex // guards what follows, and the client and the size of each place
 	count     int
+	arrivals  int64
 	byNetwork map[netip.Prefix][]*Place
+}
+
+// Pool gives one service the places of a room, with a share of them for each client.
+type Pool struct {
+	*Room
+	shares *prefixlimit.Connections
+	notes  *notes
 }
 
 // Place is the place of one connection or form.
@@ -34,61 +51,118 @@ type Place struct {
 	pool     *Pool
 	occupant io.Closer
 	client   netip.Addr
-	// usedAt counts nanoseconds since the pool began.
-	usedAt    atomic.Int64
-	hasSpoken atomic.Bool
-	holds     atomic.Int32
+	// size is as how many places it counts.
+	size int
+	// number is its position among the arrivals of the room.
+	number int64
+	// cameAt and usedAt count nanoseconds since the room began.
+	cameAt   time.Duration
+	usedAt   atomic.Int64
+	isSilent atomic.Bool
+	holds    atomic.Int32
 }
 
-// New returns a pool with limit places. One client may have ofClient of them, and the network
-// around it eight times as many. Loopback has no such share.
+// NewRoom returns a room with limit places.
+func NewRoom(limit int) *Room {
+	return &Room{limit: limit, began: time.Now(), byNetwork: map[netip.Prefix][]*Place{}}
+}
+
+// Limit returns how many places the room has.
+func (r *Room) Limit() int { return r.limit }
+
+// NewPool returns a pool in which one client may have ofClient places, and the network around it
+// eight times as many. Loopback has no such share.
+func (r *Room) NewPool(ofClient int, logger *slog.Logger) *Pool {
+	return &Pool{Room: r, shares: prefixlimit.NewConnections(ofClient), notes: newNotes(logger)}
+}
+
+// New returns a pool with a room of its own.
 func New(limit, ofClient int, logger *slog.Logger) *Pool {
-	return &Pool{
-		limit: limit, shares: prefixlimit.NewConnections(ofClient), began: time.Now(), notes: newNotes(logger),
-		byNetwork: map[netip.Prefix][]*Place{},
-	}
+	return NewRoom(limit).NewPool(ofClient, logger)
 }
 
-// Enter finds a place for the occupant, and closes the occupant that gives way to it. It returns
-// nil if the client has used up its share, or if all places are held.
+// Enter finds a place for the occupant, and closes the occupants that give way to it. It returns
+// nil if the client has used up its share, or if all places are held. The place is silent until its
+// first Touch.
 //
 // The zero address stands for a client without a share, such as a trusted proxy.
 func (p *Pool) Enter(client netip.Addr, occupant io.Closer) *Place {
-	place := &Place{pool: p, occupant: occupant, client: client}
-	isAdmitted, displaced := p.admit(place)
-	if displaced != nil {
-		_ = displaced.occupant.Close() // whoever serves it notices
-		p.notes.noteRefusal(displaced.client)
+	if !p.takeShare(client) { // this comes first, so that a client beyond its share displaces nobody
+		return nil
 	}
-	if !isAdmitted {
-		p.notes.noteRefusal(client)
+	place := &Place{pool: p, occupant: occupant, client: client, size: 1}
+	place.MarkSilent()
+	if !p.admit(place, false) {
+		p.returnShare(client)
+		p.notes.noteFull(client, p.limit)
 		return nil
 	}
 	return place
 }
 
-// admit looks at the client's share first, so that a client beyond it displaces nobody.
-func (p *Pool) admit(place *Place) (isAdmitted bool, displaced *Place) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if !p.takeShare(place.client) {
-		return false, nil
+// Queue is Enter for a port that gets bursts of honest clients, who must not displace each other.
+// It waits while the pool is busy with such clients, and further ones wait in the kernel's backlog.
+// It returns nil if the client has used up its share, or if ctx ends.
+//
+// The place is not silent until MarkSilent, because in a burst the node is late to read.
+func (p *Pool) Queue(ctx context.Context, client netip.Addr, occupant io.Closer) *Place {
+	if !p.takeShare(client) {
+		return nil
 	}
-	now := time.Since(p.began)
-	if p.count >= p.limit {
-		displaced = p.chooseDisplaced(now)
-		if displaced == nil {
-			p.returnShare(place.client)
-			return false, nil
+	place := &Place{pool: p, occupant: occupant, client: client, size: 1}
+	for !p.admit(place, true) {
+		p.notes.logFull(client, p.limit)
+		if pause.For(ctx, queueRetry) != nil {
+			p.returnShare(client)
+			return nil
 		}
-		p.remove(displaced)
 	}
-	place.usedAt.Store(int64(now))
-	p.add(place)
-	return true, displaced
+	return place
 }
 
-func (p *Pool) takeShare(client netip.Addr) bool { return !client.IsValid() || p.shares.Enter(client) }
+// admit adds the place, if space can be made for it.
+func (p *Pool) admit(place *Place, canWait bool) bool {
+	p.mu.Lock()
+	displaced, hasSpace := p.makeSpace(p.limit-place.size, canWait)
+	if hasSpace {
+		p.arrivals++
+		place.number = p.arrivals
+		place.cameAt = time.Since(p.began)
+		place.usedAt.Store(int64(place.cameAt))
+		p.add(place)
+	}
+	p.mu.Unlock()
+	closeDisplaced(displaced)
+	return hasSpace
+}
+
+// makeSpace removes places until at most so many are taken.
+func (r *Room) makeSpace(most int, canWait bool) (displaced []*Place, hasSpace bool) {
+	for r.count > most {
+		place, isWorthWaiting := r.chooseDisplaced(time.Since(r.began))
+		if place == nil || canWait && isWorthWaiting {
+			return displaced, false
+		}
+		r.remove(place)
+		displaced = append(displaced, place)
+	}
+	return displaced, true
+}
+
+func closeDisplaced(displaced []*Place) {
+	for _, place := range displaced {
+		_ = place.occupant.Close() // whoever serves it notices
+		place.pool.notes.noteFull(place.client, place.pool.limit)
+	}
+}
+
+func (p *Pool) takeShare(client netip.Addr) bool {
+	if client.IsValid() && !p.shares.Enter(client) {
+		p.notes.noteShareUsedUp(client)
+		return false
+	}
+	return true
+}
 
 func (p *Pool) returnShare(client netip.Addr) {
 	if client.IsValid() {
@@ -96,33 +170,33 @@ func (p *Pool) returnShare(client netip.Addr) {
 	}
 }
 
-func (p *Pool) add(place *Place) {
+func (r *Room) add(place *Place) {
 	network := prefixlimit.Network(place.client)
-	p.byNetwork[network] = append(p.byNetwork[network], place)
-	p.count++
+	r.byNetwork[network] = append(r.byNetwork[network], place)
+	r.count += place.size
 }
 
 // remove frees a place and its client's share. It reports whether the place was taken.
-func (p *Pool) remove(place *Place) bool {
+func (r *Room) remove(place *Place) bool {
 	network := prefixlimit.Network(place.client)
-	at := slices.Index(p.byNetwork[network], place)
+	at := slices.Index(r.byNetwork[network], place)
 	if at < 0 {
 		return false
 	}
-	p.byNetwork[network] = slices.Delete(p.byNetwork[network], at, at+1)
-	if len(p.byNetwork[network]) == 0 {
-		delete(p.byNetwork, network)
+	r.byNetwork[network] = slices.Delete(r.byNetwork[network], at, at+1)
+	if len(r.byNetwork[network]) == 0 {
+		delete(r.byNetwork, network)
 	}
-	p.count--
-	p.returnShare(place.client)
+	r.count -= place.size
+	place.pool.returnShare(place.client)
 	return true
 }
 
 // Count returns how many places are taken.
-func (p *Pool) Count() int {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.count
+func (r *Room) Count() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.count
 }
 
 // Assign gives the place of a proxy to the client that the proxy has named. It reports false if
@@ -135,7 +209,6 @@ func (place *Place) Assign(client netip.Addr) bool {
 		return false
 	}
 	if !p.takeShare(client) {
-		p.notes.noteRefusal(client)
 		return false
 	}
 	place.client = client
@@ -146,9 +219,27 @@ func (place *Place) Assign(client netip.Addr) bool {
 // Touch notes that the place was used at this time. It takes no lock.
 func (place *Place) Touch(now time.Time) {
 	place.usedAt.Store(int64(now.Sub(place.pool.began)))
-	if !place.hasSpoken.Load() {
-		place.hasSpoken.Store(true)
+	if place.isSilent.Load() {
+		place.isSilent.Store(false)
 	}
+}
+
+// MarkSilent notes that the node waits for the client's first message. Touch ends that.
+func (place *Place) MarkSilent() { place.isSilent.Store(true) }
+
+// Resize makes the place count as so many, because its occupant takes that much memory. If too few
+// are free, others give way, or the place itself does.
+func (place *Place) Resize(size int) {
+	p := place.pool
+	var displaced []*Place
+	p.mu.Lock()
+	if slices.Contains(p.byNetwork[prefixlimit.Network(place.client)], place) {
+		p.count += size - place.size
+		place.size = size
+		displaced, _ = p.makeSpace(p.limit+p.limit/SpareDivisor, false)
+	}
+	p.mu.Unlock()
+	closeDisplaced(displaced)
 }
 
 // Hold keeps the place from giving way until Release. Several holds may overlap.

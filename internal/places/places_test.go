@@ -1,6 +1,7 @@
 package places
 
 import (
+	"context"
 	"log/slog"
 	"net/netip"
 	"testing"
@@ -86,7 +87,7 @@ func TestADistantClientOutlastsAFlood(t *testing.T) {
 	}{
 		"silent, from any number of networks":     {speak, arrive, 1 << 16},
 		"speaking, from fewer than the places":    {speak, speak, 30},
-		"silent, before the client has said much": {arrive, arrive, 30},
+		"silent, before the client has said much": {arrive, arrive, 10},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -104,6 +105,141 @@ func TestADistantClientOutlastsAFlood(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestARegistrarsPoolOutlastsAFlood(t *testing.T) {
+	for name, flood := range map[string]func(*Pool, netip.Addr) *guest{"silent": arrive, "speaking": speak} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p := newPool(1000, 200)
+				floodFor := func(milliseconds int) {
+					for n := range milliseconds {
+						flood(p, addressIn(n%250))
+					}
+				}
+				floodFor(2000)
+				var sessions []*guest
+				for range 20 { // all come before the node has read from any
+					sessions = append(sessions, arrive(p, netip.MustParseAddr("192.0.2.1")))
+				}
+				for _, g := range sessions {
+					g.Touch(time.Now())
+				}
+				floodFor(400)
+				for i, g := range sessions {
+					if g.hasGivenWay {
+						t.Errorf("session %d has given way within a round trip", i)
+					}
+				}
+			})
+		})
+	}
+}
+
+func TestWhenAQueueWaits(t *testing.T) {
+	const limit = 2 * maxOfUsualNetwork
+	ofProxy := func(int) netip.Addr { return netip.Addr{} }
+	for name, c := range map[string]struct {
+		client func(int) netip.Addr
+		act    func(*Place)
+		wait   time.Duration
+	}{
+		"for newcomers":             {addressIn, func(*Place) {}, newcomerTime},
+		"longer for a proxy":        {ofProxy, (*Place).MarkSilent, replyTime},
+		"not for silent ones":       {addressIn, (*Place).MarkSilent, 0},
+		"not for large ones":        {addressIn, func(place *Place) { place.Resize(2) }, 0},
+		"not for a crowded network": {func(int) netip.Addr { return addressIn(1) }, func(*Place) {}, 0},
+		"no longer for busy ones": {addressIn, func(place *Place) {
+			time.AfterFunc(newcomerTime-queueRetry, func() { place.Touch(time.Now()) })
+		}, newcomerTime},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p := newPool(limit, limit)
+				for n := range limit {
+					c.act(p.Queue(t.Context(), c.client(n), &guest{}))
+				}
+				began := time.Now()
+				if p.Queue(t.Context(), addressIn(limit), &guest{}) == nil || time.Since(began) != c.wait {
+					t.Errorf("the wait is %s, want %s", time.Since(began), c.wait)
+				}
+			})
+		})
+	}
+}
+
+func TestABurstIsDelayedAndNobodyGivesWay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPool(10, 10)
+		for n := range 200 {
+			time.AfterFunc(400*time.Millisecond, p.Queue(t.Context(), addressIn(n), &guest{}).Leave)
+		}
+		if refused := p.Stats().Refused; refused != 0 {
+			t.Errorf("%d have given way", refused)
+		}
+	})
+}
+
+func TestAQueueWaitsForHeldPlacesUntilItsContextEnds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPool(1, 1)
+		held := speak(p, addressIn(1))
+		held.Hold()
+		ctx, cancel := context.WithTimeout(t.Context(), 2*replyTime)
+		defer cancel()
+		if p.Queue(ctx, addressIn(2), &guest{}) != nil || ctx.Err() == nil {
+			t.Fatal("the queue has not waited to the end")
+		}
+		held.Leave()
+		if arrive(p, addressIn(2)).Place == nil {
+			t.Error("the client has lost its share")
+		}
+	})
+}
+
+func TestGrowthTakesTheSparePlacesFirst(t *testing.T) {
+	p := newPool(SpareDivisor, 1)
+	var guests [SpareDivisor]guest
+	for n := range guests {
+		guests[n].Place = p.Queue(t.Context(), addressIn(n), &guests[n])
+	}
+	growing := &guests[SpareDivisor-1]
+	growing.Resize(2)
+	if p.Count() != SpareDivisor+1 || p.Stats().Refused != 0 {
+		t.Errorf("%d places are taken, and %d have given way", p.Count(), p.Stats().Refused)
+	}
+	growing.Resize(3)
+	growing.Resize(4) // it has no place any more
+	if !growing.hasGivenWay || p.Count() != SpareDivisor-1 {
+		t.Errorf("the large one has given way: %t, and %d places are taken", growing.hasGivenWay, p.Count())
+	}
+}
+
+func TestTheSampleFindsTheOnlyPlaceThatIsNotHeld(t *testing.T) {
+	const limit = 10 * maxSampled
+	p := newPool(limit, 1)
+	for n := range limit - 1 {
+		p.Enter(addressIn(n), &guest{}).Hold()
+	}
+	for n := range 10 {
+		if p.Enter(addressIn(limit+n), &guest{}) == nil {
+			t.Fatal("a newcomer is refused")
+		}
+	}
+}
+
+func TestPoolsShareARoom(t *testing.T) {
+	room, logger := NewRoom(2), slog.New(slog.DiscardHandler)
+	site, api := room.NewPool(1, logger), room.NewPool(1, logger)
+	first := &guest{}
+	site.Enter(addressIn(1), first)
+	site.Enter(addressIn(2), &guest{}).Hold()
+	if api.Enter(addressIn(1), &guest{}) == nil || !first.hasGivenWay || site.Stats().Refused != 1 || api.Stats().Refused != 0 {
+		t.Errorf("the first has given way: %t, and the pools count %+v and %+v", first.hasGivenWay, site.Stats(), api.Stats())
+	}
+	if site.Enter(addressIn(1), &guest{}) == nil {
+		t.Error("the client has not got its share back")
 	}
 }
 
