@@ -220,7 +220,7 @@ func TestConnectionsAreLimited(t *testing.T) {
 	})
 	second.want(codeOK, checkFrame("a.example"))
 	h.stop()
-	if got := strings.Count(log.String(), "over the limit refused"); got != 1 {
+	if got := strings.Count(log.String(), "port is full"); got != 1 {
 		t.Errorf("%d lines in the log, want 1 for the flood", got)
 	}
 }
@@ -232,6 +232,17 @@ func TestAConnectionGivesWayUntilItLogsIn(t *testing.T) {
 	h.login(t, registrarA, passwordA)
 	greeted.wantClosed()
 	session.want(codeOK, checkFrame("a.example"))
+}
+
+func TestACertificateHoldsAPlaceWithinItsRegistrarsShare(t *testing.T) {
+	h := newHarness(t, Limits{Connections: arrivalsOfRegistrarDivisor}, io.Discard)
+	h.login(t, registrarA, passwordA).want(codeOK, checkFrame("a.example")) // a session leaves the share free
+	held, beyond := h.dial(t, registrarA), h.dial(t, registrarA)
+	for range arrivalsOfRegistrarDivisor - 2 {
+		h.login(t, registrarB, passwordB)
+	}
+	beyond.wantClosed()
+	held.want(codeOK, loginFrame(registrarA, passwordA))
 }
 
 func TestPortInUseIsOneClearError(t *testing.T) {

@@ -49,6 +49,9 @@ const (
 	// sessionsDivisor gives one registrar a fifth of the connections, so that it cannot lock the
 	// others out.
 	sessionsDivisor = 5
+	// Connections that have shown a certificate hold their places until they log in. They may hold a
+	// quarter of all places, and those of one registrar a tenth. Further ones can give way.
+	arrivalsDivisor, arrivalsOfRegistrarDivisor = 4, 10
 
 	defaultConnectionsPerAddress = 200 // registrars run a few dozen sessions from one gateway
 	defaultSessionsPerRegistrar  = MaxConnections / sessionsDivisor

@@ -18,6 +18,7 @@ import (
 	"cadastre/internal/places"
 	"cadastre/internal/prefixlimit"
 	"cadastre/internal/ratequeue"
+	"cadastre/internal/shares"
 	"cadastre/query/meter"
 	"cadastre/store"
 )
@@ -81,6 +82,7 @@ type Server struct {
 	log         *slog.Logger
 	trids       *trids
 	connections *places.Pool
+	arrivals    *shares.Places[string] // by the registrar of the certificate
 	slots       *slots
 	throttle    *throttle
 	rates       ratequeue.Queues[rateKey]
@@ -133,6 +135,7 @@ func NewWithoutPort(cfg Config) (*Server, error) {
 		log:         cfg.Logger,
 		trids:       newTRIDs(cfg.NodeID, cfg.BootEpoch),
 		connections: places.New(cfg.Limits.Connections, cfg.Limits.ConnectionsPerAddress, cfg.Logger),
+		arrivals:    shares.New[string](cfg.Limits.Connections/arrivalsDivisor, cfg.Limits.Connections/arrivalsOfRegistrarDivisor, 0),
 		slots:       newSlots(cfg.Limits),
 		throttle:    newThrottle(),
 		passwords:   passwords,
@@ -242,6 +245,19 @@ func (s *Server) serve(serving, working context.Context, raw net.Conn, client ne
 	if newSession(s, conn, log, client, registrarID, fingerprint).run(serving, working, place) {
 		linger(serving, conn, raw, client)
 	}
+}
+
+// holdArrival holds the place of a connection that has yet to log in, if its registrar's share
+// allows. end may be called more than once.
+func (s *Server) holdArrival(registrarID string, place *places.Place) (end func()) {
+	if !s.arrivals.Take(registrarID) {
+		return func() {}
+	}
+	place.Hold()
+	return sync.OnceFunc(func() {
+		place.Release()
+		s.arrivals.Release(registrarID)
+	})
 }
 
 // PortStats returns the counters of the connections.

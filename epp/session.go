@@ -65,6 +65,8 @@ func (s *session) run(serving, working context.Context, place *places.Place) (to
 			place.Release()
 		}
 	}()
+	endArrival := s.server.holdArrival(s.certRegistrar, place)
+	defer endArrival()
 	wake := context.AfterFunc(serving, func() { _ = s.frames.conn.SetReadDeadline(time.Unix(1, 0)) })
 	defer wake()
 	if err := s.frames.write(s.server.greeting()); err != nil {
@@ -78,6 +80,9 @@ func (s *session) run(serving, working context.Context, place *places.Place) (to
 		}
 		s.commands++
 		response, goOn := s.answerInPlace(working, frame, place)
+		if s.registrar != "" {
+			endArrival()
+		}
 		if err := s.frames.write(response); err != nil {
 			s.log.Info("epp session ended", "registrar", string(s.registrar), "error", err)
 			return false
