@@ -60,7 +60,9 @@ func (c *call) serve() (err error) {
 		return err
 	}
 	defer leave()
-	webserver.KeepPlace(c.r)
+	if !webserver.KeepPlace(c.r, !c.isStaff()) {
+		return errOverloaded()
+	}
 	if err := c.authorize(); err != nil {
 		return err
 	}

@@ -76,7 +76,7 @@ func (l *limits) enter(p *registry.Person) (leave func(), err error) {
 		return nil, tooMany(fmt.Sprintf("you may have %d requests under way at one node", maxRequestsOfParty))
 	case l.total >= maxRequests && p.Registrar != "":
 		// Staff are exempt from this limit, so that registrars cannot keep them out.
-		return nil, refuse(registry.CodeOverloaded, "", "", "this node is answering too many requests; try again, or ask another node")
+		return nil, errOverloaded()
 	case !l.rates[person].Allow():
 		return nil, tooMany(fmt.Sprintf("a person may make %d requests a second at one node", l.perSecond))
 	}
@@ -88,6 +88,10 @@ func (l *limits) enter(p *registry.Person) (leave func(), err error) {
 		l.running[party]--
 		l.total--
 	}, nil
+}
+
+func errOverloaded() error {
+	return refuse(registry.CodeOverloaded, "", "", "this node is answering too many requests; try again, or ask another node")
 }
 
 func tooMany(detail string) error {

@@ -140,7 +140,9 @@ func (req *request) serve(r *route, answer func(*request) error) (err error) {
 		return errTooManyPages()
 	}
 	defer s.requests.Release(req.Registrar)
-	webserver.KeepPlace(req.r)
+	if !webserver.KeepPlace(req.r, req.Registrar != "") {
+		return errTooManyPages()
+	}
 	if req.r.ContentLength < 0 || req.r.ContentLength > smallFormBytes {
 		if !s.uploads.Take(req.Registrar) {
 			return errTooManyPages()

@@ -46,7 +46,7 @@ func (n *node) openAPI() error {
 	}
 	n.apiPort.TLS = n.creds.ConsoleServerTLS(getCertificate, true)
 	logger := n.logger.With("service", "api")
-	n.apiPort.Admission = webserver.NewAdmission(n.cfg.DerivePortLimits().API, 0, logger) // the API reads no body of a stranger
+	n.apiPort.Admission = webserver.NewAdmission(n.shareWebRoom(), 0, logger) // the API reads no body of a stranger
 	n.api = api.New(api.Config{
 		NodeID: n.cfg.NodeID, RequestsPerSecond: int(c.RequestsPerSecond), State: n.store,
 		Cluster: apiCluster{consoleCluster{n}}, EPP: apiEPPService{consoleEPPService{n}},

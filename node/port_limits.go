@@ -4,8 +4,8 @@ import (
 	"cadastre/dnsedge"
 	"cadastre/epp"
 	"cadastre/epp/sandbox"
+	"cadastre/internal/places"
 	"cadastre/internal/webserver"
-	"cadastre/rdap"
 	"cadastre/whois"
 )
 
@@ -21,18 +21,16 @@ const (
 	dnsPerGiB, dnsKiB           = 400, 64
 	whoisPerGiB, whoisKiB       = 256, 16
 	unroutedPerGiB, unroutedKiB = 128, 80
-	// RDAP, the site and the console each have webPerGiB.
-	webPerGiB, webKiB = 128, 320
-	// The API has more of that size, because programs keep a connection while they wait for events.
-	apiPerGiB = 288
+	// RDAP, the site, the console and the API share webPerGiB, of the size webserver.PlaceBytes.
+	webPerGiB = 3000
 	// The site and the console each have formsPerGiB.
 	formsPerGiB, formKiB = 64, 192
 )
 
-// PortLimits has the number of connections of each public service. The site and the console each
-// have Pages connections and Forms forms.
+// PortLimits has the number of places of each public service. RDAP, the site, the console and the
+// API share Web. The site and the console each have Forms.
 type PortLimits struct {
-	EPP, Tests, DNS, WHOIS, Unrouted, RDAP, Pages, API, Forms int
+	EPP, Tests, DNS, WHOIS, Unrouted, Web, Forms int
 }
 
 // DerivePortLimits returns the limits that memory_mb allows. Each has a ceiling, because open files
@@ -45,16 +43,22 @@ func (c *Config) DerivePortLimits() PortLimits {
 		Tests:    derive(testsPerGiB, sandbox.MaxHandshakes),
 		DNS:      derive(dnsPerGiB, dnsedge.DefaultTCPConns),
 		WHOIS:    derive(whoisPerGiB, whois.MaxConnections),
-		Unrouted: derive(unroutedPerGiB, webserver.MaxConnections),
-		RDAP:     derive(webPerGiB, rdap.MaxConnections),
-		Pages:    derive(webPerGiB, webserver.MaxConnections),
-		API:      derive(apiPerGiB, webserver.MaxConnections),
+		Unrouted: derive(unroutedPerGiB, webserver.MaxUnrouted),
+		Web:      derive(webPerGiB, webserver.MaxPlaces),
 		Forms:    derive(formsPerGiB, webserver.MaxForms),
 	}
 }
 
+// shareWebRoom returns the places of all web services. A rush seldom comes to all of them at once,
+// so each may use all places. Only the node's start calls it.
+func (n *node) shareWebRoom() *places.Room {
+	if n.webRoom == nil {
+		n.webRoom = places.NewRoom(n.cfg.DerivePortLimits().Web)
+	}
+	return n.webRoom
+}
+
 // newPageAdmission returns the limits of the site or the console.
 func (n *node) newPageAdmission(service string) *webserver.Admission {
-	limits := n.cfg.DerivePortLimits()
-	return webserver.NewAdmission(limits.Pages, limits.Forms, n.logger.With("service", service))
+	return webserver.NewAdmission(n.shareWebRoom(), n.cfg.DerivePortLimits().Forms, n.logger.With("service", service))
 }

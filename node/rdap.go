@@ -31,7 +31,7 @@ func (n *node) openRDAP() (err error) {
 	n.rdap, err = rdap.New(rdap.Config{
 		TLS: n.creds.PublicServerTLS(getCertificate), BaseURL: c.BaseURL,
 		Viewer: n.store, Recorder: &disclosureRecorder{forwarder: n.forwarder, nodeID: n.cfg.NodeID}, Identify: identifyClient, OpenID: providers,
-		Pages: pages, Meter: n.meter, Limit: c.RateLimit.limit(), Connections: n.cfg.DerivePortLimits().RDAP, Logger: n.logger.With("service", "rdap"),
+		Pages: pages, Meter: n.meter, Limit: c.RateLimit.limit(), Room: n.shareWebRoom(), Logger: n.logger.With("service", "rdap"),
 	})
 	return err
 }

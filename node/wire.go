@@ -100,6 +100,7 @@ type node struct {
 	listeners                              []net.Listener
 	routers                                []*webserver.Router
 	unrouted                               *places.Pool
+	webRoom                                *places.Room
 	// acme is nil if it is switched off.
 	acme *acme.Manager
 	// portal is nil if it is switched off.

@@ -57,14 +57,13 @@ func (s *Server) reportDomains(rw http.ResponseWriter, r *http.Request) {
 		s.reportFailed(rw, r, err)
 		return
 	}
-	if !s.reports.Take(registrar) {
+	if !webserver.KeepPlace(r, true) || !s.reports.Take(registrar) {
 		s.counters.limited.Add(1)
 		rw.Header().Set("Retry-After", strconv.Itoa(int(reportRetry/time.Second)))
 		s.answerFailure(rw, r, fail(http.StatusTooManyRequests, "this node is making another report; try again later, or another node"))
 		return
 	}
 	defer s.reports.Release(registrar)
-	webserver.KeepPlace(r)
 	out := newReport(rw, r)
 	_ = out.control.SetReadDeadline(time.Time{}) // net/http ends the context of a request at the deadline for reading it
 	ctx, cancel := context.WithTimeout(r.Context(), maxReportTime)

@@ -25,6 +25,7 @@ import (
 
 	"cadastre/internal/openid"
 	"cadastre/internal/panics"
+	"cadastre/internal/places"
 	"cadastre/internal/prefixlimit"
 	"cadastre/internal/shares"
 	"cadastre/internal/webserver"
@@ -47,9 +48,6 @@ const (
 	maxPooledOctets  = 64 << 10
 	usualAnswerOctet = 4 << 10
 )
-
-// MaxConnections is the limit on a node with ample memory.
-const MaxConnections = 4096
 
 // viewer opens a consistent view of this node's applied state; a long one may be ended by its context.
 type viewer interface {
@@ -81,9 +79,9 @@ type Config struct {
 	// OpenID finds out who sends a bearer token; nil: nobody is known so.
 	OpenID *openid.Providers
 	Limit  prefixlimit.Config
-	// Connections bounds those of both ports together; 0 stands for MaxConnections.
-	Connections int
-	Logger      *slog.Logger
+	// Room has the places for the connections of both ports; nil stands for a room of its own.
+	Room   *places.Room
+	Logger *slog.Logger
 	// Now is this machine's clock; nil stands for time.Now.
 	Now func() time.Time
 }
@@ -123,7 +121,7 @@ func New(cfg Config) (*Server, error) {
 	s := &Server{
 		cfg: cfg, root: cmp.Or(base.EscapedPath(), "/"), limiter: prefixlimit.New(cfg.Limit), panics: panics.New(cfg.Logger),
 		reports:   shares.New[registry.RegistrarID](maxReports, 1, 0),
-		admission: webserver.NewAdmission(cmp.Or(cfg.Connections, MaxConnections), 0, cfg.Logger), // RDAP reads no forms
+		admission: webserver.NewAdmission(cmp.Or(cfg.Room, places.NewRoom(webserver.MaxPlaces)), 0, cfg.Logger), // RDAP reads no forms
 	}
 	s.buffers.New = func() any { return &writer{b: make([]byte, 0, usualAnswerOctet), kept: &s.redactions} }
 	// Pages are left out: the length of a compressed page could betray a secret in it.

@@ -55,7 +55,7 @@ func threeNodes(t *testing.T) (ca *acmetest.Server, nodes []*Manager, addresses 
 	for _, m := range nodes {
 		port, err := net.Listen("tcp", "127.0.0.1:0")
 		noError(t, err)
-		router := webserver.NewRouter(port, webserver.NewUnrouted(webserver.MaxConnections, slog.New(slog.DiscardHandler)))
+		router := webserver.NewRouter(port, webserver.NewUnrouted(webserver.MaxUnrouted, slog.New(slog.DiscardHandler)))
 		router.Challenge = m.Challenge
 		go func() { _ = router.Run(t.Context()) }()
 		addresses = append(addresses, port.Addr().String())

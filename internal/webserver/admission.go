@@ -9,28 +9,33 @@ import (
 	"net/netip"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"cadastre/internal/nowait"
 	"cadastre/internal/places"
 	"cadastre/internal/shares"
 )
 
 const (
-	// MaxConnections and MaxForms are the limits of a service on a node with ample memory.
-	MaxConnections, MaxForms = 2048, 512
+	// These are the limits on a node with ample memory. All services share MaxPlaces, all routers
+	// share MaxUnrouted, and each service has MaxForms.
+	MaxPlaces, MaxUnrouted, MaxForms = 8192, 2048, 512
 	// maxConnectionsOfClient is enough for an office behind one address. A client of a trusted proxy
 	// may have as many requests under way.
 	maxConnectionsOfClient = 128
-	// maxFormsOfClient is enough for such an office too, since a form arrives in an instant.
-	maxFormsOfClient = 32
+	// maxFormsOfClient is enough for such an office too, since a form arrives in an instant. On a
+	// small node, formsDivisor keeps one client to a quarter of the forms.
+	maxFormsOfClient, formsDivisor = 32, 4
+	// registrarsDivisor lets the requests of all registrars at one service keep an eighth of the places.
+	registrarsDivisor = 8
 	// minDownloadBytes makes an answer a download. The kernel takes a shorter one at once, and
 	// delivers it even if the connection gives way.
 	minDownloadBytes = 16 << 10
-	// downloadsDivisor lets the downloads of strangers hold a quarter of the connections, and one
-	// client may have maxDownloadsOfClient of those. Further downloads can give way.
-	downloadsDivisor, maxDownloadsOfClient = 4, 4
-	// maxStreams bounds the requests of one connection, each of which takes some 32 KiB while its
-	// answer is not read. Browsers make six at a time in HTTP/1.1 too, and a page loads five files.
-	maxStreams = 6
+	// downloadsDivisor lets the strangers at one service hold a download for each 128 places. At four
+	// services, and with maxPlacesOfConnection each, that is under a third. Further ones can give way.
+	downloadsDivisor, maxDownloadsOfClient = 128, 4
+	// maxStreams bounds the requests that are under way on one connection.
+	maxStreams = 16
 	// maxFrameBytes is the smallest frame that HTTP/2 allows. Each connection keeps a buffer for one.
 	maxFrameBytes = 16 << 10
 	// maxUnreadBytes bounds what a connection in HTTP/2 holds of bodies that nobody has read yet. At
@@ -42,14 +47,16 @@ const (
 type Admission struct {
 	connections, forms *places.Pool
 	downloads          *shares.Places[netip.Addr]
+	ofRegistrars       *semaphore.Weighted
 }
 
-// NewAdmission returns an admission with so many places.
-func NewAdmission(connections, forms int, logger *slog.Logger) *Admission {
+// NewAdmission returns an admission whose connections take places in the room.
+func NewAdmission(room *places.Room, forms int, logger *slog.Logger) *Admission {
 	return &Admission{
-		connections: places.New(connections, maxConnectionsOfClient, logger),
-		forms:       places.New(forms, maxFormsOfClient, logger.With("limit", "forms")),
-		downloads:   shares.New[netip.Addr](connections/downloadsDivisor, maxDownloadsOfClient, 0),
+		connections:  room.NewPool(maxConnectionsOfClient, logger),
+		forms:        places.New(forms, min(maxFormsOfClient, max(1, forms/formsDivisor)), logger.With("limit", "forms")),
+		downloads:    shares.New[netip.Addr](room.Limit()/downloadsDivisor, maxDownloadsOfClient, 0),
+		ofRegistrars: semaphore.NewWeighted(int64(room.Limit() / registrarsDivisor)),
 	}
 }
 
@@ -61,7 +68,7 @@ func (a *Admission) Stats() places.Stats { return a.connections.Stats() }
 // its IdleTimeout.
 func (a *Admission) Serve(server *http.Server, port Port) error {
 	server.Handler = port.TrustedProxies.forward(a.watchRequests(server.Handler))
-	server.ConnContext = addPlace
+	server.ConnContext = addConn
 	idleTimeout := server.IdleTimeout
 	server.IdleTimeout = -1 // see followState
 	server.ConnState = func(conn net.Conn, state http.ConnState) { a.followState(conn, state, idleTimeout) }
@@ -69,7 +76,9 @@ func (a *Admission) Serve(server *http.Server, port Port) error {
 		MaxConcurrentStreams: maxStreams, MaxReadFrameSize: maxFrameBytes, WriteByteTimeout: TransferTimeout,
 		MaxReceiveBufferPerConnection: maxUnreadBytes, MaxReceiveBufferPerStream: maxUnreadBytes,
 	}
-	var listener net.Listener = &placingListener{Listener: port.Listener, pool: a.connections, proxies: port.TrustedProxies}
+	open, stop := context.WithCancel(context.Background())
+	defer stop()
+	var listener net.Listener = &placingListener{Listener: port.Listener, pool: a.connections, proxies: port.TrustedProxies, open: open, stop: stop}
 	if port.TLS != nil {
 		listener = tls.NewListener(listener, port.TLS)
 	}
@@ -87,6 +96,7 @@ func (a *Admission) followState(conn net.Conn, state http.ConnState, idleTimeout
 		placed.idle = time.AfterFunc(idleTimeout, func() { _ = conn.Close() }) // nothing is on its way
 	case http.StateIdle:
 		placed.idle.Reset(idleTimeout)
+		placed.account((*usage).rest)
 	case http.StateActive, http.StateHijacked:
 		placed.idle.Stop()
 	case http.StateClosed:
@@ -105,11 +115,11 @@ func (a *Admission) noteHandshake(conn net.Conn) {
 	}
 }
 
-// placeKey is the key of a connection's place in the context of its requests.
-type placeKey struct{}
+// connKey is the key of the placedConn in the context of its requests.
+type connKey struct{}
 
-func addPlace(ctx context.Context, conn net.Conn) context.Context {
-	return context.WithValue(ctx, placeKey{}, findPlaced(conn).place)
+func addConn(ctx context.Context, conn net.Conn) context.Context {
+	return context.WithValue(ctx, connKey{}, findPlaced(conn))
 }
 
 func findPlaced(conn net.Conn) *placedConn {
@@ -124,6 +134,14 @@ type placingListener struct {
 	net.Listener
 	pool    *places.Pool
 	proxies Proxies
+	// open ends when the listener is closed, and with it the wait for a place.
+	open context.Context
+	stop context.CancelFunc
+}
+
+func (l *placingListener) Close() error {
+	l.stop()
+	return l.Listener.Close()
 }
 
 func (l *placingListener) Accept() (net.Conn, error) {
@@ -132,7 +150,7 @@ func (l *placingListener) Accept() (net.Conn, error) {
 		if err != nil {
 			return nil, err
 		}
-		if place := l.pool.Enter(l.proxies.findShare(conn), conn); place != nil {
+		if place := l.pool.Queue(l.open, l.proxies.findShare(conn), conn); place != nil {
 			return &placedConn{Conn: nowait.NewConn(conn), place: place}, nil
 		}
 		_ = conn.Close() // nothing was read
@@ -146,29 +164,4 @@ func (p Proxies) findShare(conn net.Conn) netip.Addr {
 		return client
 	}
 	return netip.Addr{}
-}
-
-// placedConn counts all traffic as a use of its place, and leaves the place when it is closed.
-type placedConn struct {
-	net.Conn
-	place *places.Place
-	// idle closes the connection when it has had no request for too long.
-	idle *time.Timer
-}
-
-func (c *placedConn) Read(p []byte) (int, error) {
-	n, err := c.Conn.Read(p)
-	c.place.Touch(time.Now())
-	return n, err
-}
-
-func (c *placedConn) Write(p []byte) (int, error) {
-	n, err := c.Conn.Write(p)
-	c.place.Touch(time.Now())
-	return n, err
-}
-
-func (c *placedConn) Close() error {
-	c.place.Leave()
-	return c.Conn.Close()
 }

@@ -54,7 +54,10 @@ func wantClosed(t *testing.T, conn net.Conn) {
 	}
 }
 
-// service is a server whose handler does what the path says. Loopback is its trusted proxy.
+// loopback is the trusted proxy of the tests that need clients with addresses of their own.
+var loopback = netip.MustParsePrefix("127.0.0.1/32")
+
+// service is a server whose handler does what the path says.
 type service struct {
 	*testing.T
 	Port
@@ -66,17 +69,14 @@ type service struct {
 	late weak.Pointer[places.Place]
 }
 
-func startService(t *testing.T, connections, forms int) *service {
+func startService(t *testing.T, connections, forms int, proxies ...netip.Prefix) *service {
 	sample := httptest.NewUnstartedServer(nil)
 	sample.EnableHTTP2 = true
 	sample.StartTLS()
 	t.Cleanup(sample.Close)
 	logger := slog.New(slog.DiscardHandler)
 	s := &service{T: t, client: sample.Client(), begun: make(chan struct{}, 100), finish: make(chan struct{})}
-	s.Port = Port{
-		Listener: listen(t), TLS: sample.TLS, Admission: NewAdmission(connections, forms, logger),
-		TrustedProxies: Proxies{netip.MustParsePrefix("127.0.0.1/32")},
-	}
+	s.Port = Port{Listener: listen(t), TLS: sample.TLS, Admission: NewAdmission(places.NewRoom(connections), forms, logger), TrustedProxies: proxies}
 	go func() { _ = Serve(t.Context(), s, []Port{s.Port}, logger) }()
 	return s
 }
@@ -87,13 +87,16 @@ func (s *service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.begun <- struct{}{}
 		<-s.finish
 	case "/late":
-		s.late = weak.Make(r.Context().Value(placeKey{}).(*places.Place))
+		s.late = weak.Make(r.Context().Value(connKey{}).(*placedConn).place)
 		s.begun <- struct{}{}
 		<-r.Context().Done()
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(time.Hour))
 		s.begun <- struct{}{}
-	case "/known":
-		KeepPlace(r)
+	case "/known", "/registrar":
+		if !KeepPlace(r, r.URL.Path == "/registrar") {
+			http.Error(w, "later", http.StatusServiceUnavailable)
+			return
+		}
 		s.begun <- struct{}{}
 	}
 	if _, err := io.Copy(io.Discard, r.Body); errors.Is(err, ErrTooManyForms) {
@@ -204,13 +207,16 @@ func TestAnswersUnderWayNeverGiveWay(t *testing.T) {
 	download := s.begin("/endless", 0)
 	s.wantAnswer(download)
 	upload := s.begin("/known", 1)
-	waiting := []net.Conn{upload, s.begin("/work", 0), s.begin("/work", 0)}
+	waiting := []net.Conn{upload}
+	for len(waiting) < downloadsDivisor-2 {
+		waiting = append(waiting, s.begin("/work", 0))
+	}
 	for range waiting {
 		<-s.begun
 	}
-	if _, err := s.send("/", 0); err == nil {
-		t.Error("a newcomer has got a place")
-	}
+	silent := dial(t, s.Listener) // it takes the last place, and is the least idle
+	s.awaitRoom()
+	wantClosed(t, silent)
 	close(s.finish)
 	_, _ = upload.Write([]byte("a"))
 	for _, conn := range waiting {
@@ -221,8 +227,55 @@ func TestAnswersUnderWayNeverGiveWay(t *testing.T) {
 	}
 }
 
+func TestRegistrarsKeepOnlyTheirPartOfThePort(t *testing.T) {
+	s := startService(t, 2*registrarsDivisor, 1)
+	uploads := []net.Conn{s.begin("/registrar", 1), s.begin("/registrar", 1)}
+	for range uploads {
+		<-s.begun
+	}
+	further, staff := s.post("192.0.2.1", "/registrar", nil), s.post("192.0.2.1", "/known", nil)
+	if further != http.StatusServiceUnavailable || staff != http.StatusOK {
+		t.Errorf("a further registrar gets %d, and staff get %d", further, staff)
+	}
+	_, _ = uploads[0].Write([]byte("a"))
+	s.wantAnswer(uploads[0])
+	if later := s.post("192.0.2.1", "/registrar", nil); later != http.StatusOK {
+		t.Errorf("after one has ended, a registrar gets %d", later)
+	}
+}
+
+func TestSixteenRequestsShareAConnectionThatGrowsWithThem(t *testing.T) {
+	s := startService(t, MaxPlaces, 1)
+	s.post("192.0.2.1", "/", nil) // it opens the connection
+	for range 16 {
+		go s.post("192.0.2.1", "/work", nil)
+		<-s.begun
+	}
+	if count := s.Admission.connections.Count(); count != maxPlacesOfConnection-1 {
+		t.Errorf("%d places are taken", count)
+	}
+	close(s.finish)
+	await.True(t, patience, "one connection of one place", func() bool { return s.Admission.connections.Count() == 1 })
+}
+
+func TestThePlacesOfAConnection(t *testing.T) {
+	rested := usage{readBytes: maxHeaderBytes, requests: maxStreams}
+	rested.rest()
+	for u, want := range map[usage]int{
+		{readBytes: 8 << 10, requests: 1}:                   1,
+		{readBytes: maxHeaderBytes}:                         3,
+		{readBytes: 1 << 30, requests: 1 << 20}:             maxPlacesOfConnection,
+		{readBytes: 1 << 30, requests: maxStreams, kept: 1}: 1,
+		rested: 2,
+	} {
+		if got := u.countPlaces(); got != want {
+			t.Errorf("%+v takes %d places, want %d", u, got, want)
+		}
+	}
+}
+
 func TestAStalledFormGivesWay(t *testing.T) {
-	s := startService(t, 10, 1)
+	s := startService(t, 10, 1, loopback)
 	plain := s.begin("/", 100)
 	s.awaitForms(1)
 	finishFirst := s.stall("192.0.2.1")
@@ -239,16 +292,18 @@ func TestAStalledFormGivesWay(t *testing.T) {
 }
 
 func TestFormsOfOneClient(t *testing.T) {
-	s := startService(t, MaxConnections, MaxForms)
-	for n := range maxFormsOfClient {
-		s.stall("192.0.2.1")
-		s.awaitForms(n + 1)
-	}
-	own := s.post("192.0.2.1", "/", strings.NewReader("a"))
-	known := s.post("192.0.2.1", "/known", strings.NewReader("a"))
-	other := s.post("192.0.2.2", "/", strings.NewReader("a"))
-	if own != http.StatusServiceUnavailable || known != http.StatusOK || other != http.StatusOK {
-		t.Errorf("a further form gets %d, that of somebody who is known %d, and another client's %d", own, known, other)
+	for forms, ofClient := range map[int]int{MaxForms: maxFormsOfClient, 2 * formsDivisor: 2} {
+		s := startService(t, MaxPlaces, forms, loopback)
+		for n := range ofClient {
+			s.stall("192.0.2.1")
+			s.awaitForms(n + 1)
+		}
+		own := s.post("192.0.2.1", "/", strings.NewReader("a"))
+		known := s.post("192.0.2.1", "/known", strings.NewReader("a"))
+		other := s.post("192.0.2.2", "/", strings.NewReader("a"))
+		if own != http.StatusServiceUnavailable || known != http.StatusOK || other != http.StatusOK {
+			t.Errorf("of %d forms, a further one gets %d, that of somebody who is known %d, and another client's %d", forms, own, known, other)
+		}
 	}
 }
 

@@ -25,13 +25,13 @@ var ErrTooManyForms = errors.New("too many forms are being read")
 type exchange struct {
 	http.ResponseWriter
 	admission  *Admission
-	conn       *places.Place
+	conn       *placedConn
 	remoteAddr string
 
 	// These belong to the handler's goroutine.
-	hasForm, isKept, isDownload bool
-	form                        *places.Place
-	writtenBytes                int
+	hasForm, isKept, isOfRegistrar, isDownload bool
+	form                                       *places.Place
+	writtenBytes                               int
 
 	mu                  sync.Mutex // guards what follows
 	isOver, hasGivenWay bool
@@ -42,8 +42,9 @@ type exchangeKey struct{}
 
 func (a *Admission) watchRequests(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		e := &exchange{ResponseWriter: w, admission: a, conn: r.Context().Value(placeKey{}).(*places.Place), remoteAddr: r.RemoteAddr}
-		e.conn.Hold()
+		e := &exchange{ResponseWriter: w, admission: a, conn: r.Context().Value(connKey{}).(*placedConn), remoteAddr: r.RemoteAddr}
+		e.conn.account(func(u *usage) { u.requests++ })
+		e.conn.place.Hold()
 		defer e.end(r)
 		r = r.WithContext(context.WithValue(r.Context(), exchangeKey{}, e))
 		if r.ContentLength != 0 {
@@ -53,13 +54,23 @@ func (a *Admission) watchRequests(next http.Handler) http.Handler {
 	})
 }
 
-// KeepPlace says that the request is not a stranger's. Its connection then never gives way until
-// the handler returns, however slow the upload or the download is. The caller must bound such
-// requests, with a share for each party.
-func KeepPlace(r *http.Request) {
-	if e, isWatched := r.Context().Value(exchangeKey{}).(*exchange); isWatched {
-		e.isKept = true
+// KeepPlace says that the request is of staff or of a registrar. Its connection then never gives way
+// until the handler returns, however slow the upload or the download is.
+//
+// It reports false if registrars have used up their part of the places, and the caller then refuses
+// the request. The caller must also bound the requests of each party.
+func KeepPlace(r *http.Request, isOfRegistrar bool) bool {
+	e, isWatched := r.Context().Value(exchangeKey{}).(*exchange)
+	if !isWatched || e.isKept {
+		return true
 	}
+	if isOfRegistrar && !e.admission.ofRegistrars.TryAcquire(1) {
+		return false
+	}
+	e.isKept = true
+	e.isOfRegistrar = isOfRegistrar
+	e.conn.account(func(u *usage) { u.kept++ })
+	return true
 }
 
 // Unwrap serves http.ResponseController.
@@ -72,7 +83,7 @@ func (e *exchange) Write(p []byte) (int, error) {
 	e.writtenBytes += len(p)
 	if e.writtenBytes >= minDownloadBytes && !e.isDownload && e.admission.downloads.Take(e.findClient()) {
 		e.isDownload = true
-		e.conn.Hold()
+		e.conn.place.Hold()
 	}
 	defer e.leaveForms()
 	return e.awaitClient(e.ResponseWriter.Write, p)
@@ -107,9 +118,9 @@ func (e *exchange) awaitClient(transfer func([]byte) (int, error), p []byte) (in
 	if e.isDisplaced() || e.hasForm && !e.enterForms() {
 		return 0, ErrTooManyForms
 	}
-	e.conn.Release()
+	e.conn.place.Release()
 	n, err := transfer(p)
-	e.conn.Hold()
+	e.conn.place.Hold()
 	if e.isDisplaced() {
 		return 0, ErrTooManyForms
 	}
@@ -159,9 +170,15 @@ func (e *exchange) isDisplaced() bool {
 
 func (e *exchange) end(r *http.Request) {
 	e.leaveForms()
-	e.conn.Release()
+	if e.isKept {
+		e.conn.account((*usage).endKept)
+	}
+	if e.isOfRegistrar {
+		e.admission.ofRegistrars.Release(1)
+	}
+	e.conn.place.Release()
 	if e.isDownload {
-		e.conn.Release()
+		e.conn.place.Release()
 		e.admission.downloads.Release(e.findClient())
 	}
 	e.mu.Lock()

@@ -8,6 +8,8 @@ import (
 	"net/http/httptest"
 	"net/netip"
 	"testing"
+
+	"cadastre/internal/places"
 )
 
 func testProxies() Proxies {
@@ -86,7 +88,7 @@ func (c *fakeConn) Close() error { return nil }
 
 func TestOnlyProxiesHaveManyConnections(t *testing.T) {
 	for from, want := range map[string]int{"198.51.100.1:4000": 2000, "198.51.100.99:4000": 128} {
-		pool := NewAdmission(MaxConnections, MaxForms, slog.New(slog.DiscardHandler)).connections
+		pool := NewAdmission(places.NewRoom(MaxPlaces), MaxForms, slog.New(slog.DiscardHandler)).connections
 		open := 0
 		for range 2000 {
 			conn := &fakeConn{from: from}

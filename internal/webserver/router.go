@@ -79,7 +79,7 @@ func (r *Router) Run(ctx context.Context) error {
 // admit begins to route a new connection, if it gets a place.
 func (r *Router) admit(ctx context.Context, conn net.Conn, running *sync.WaitGroup) {
 	ctx, cancel := context.WithCancel(ctx)
-	place := r.unrouted.Enter(r.proxies.findShare(conn), canceller(cancel))
+	place := r.unrouted.Queue(ctx, r.proxies.findShare(conn), canceller(cancel))
 	if place == nil {
 		cancel()
 		_ = conn.Close() // nothing was read
@@ -109,6 +109,7 @@ func (c canceller) Close() error {
 func (r *Router) chooseRoute(ctx context.Context, conn net.Conn, place *places.Place) (to *route, rewound net.Conn) {
 	ctx, cancel := context.WithTimeout(ctx, headerTimeout)
 	defer cancel()
+	place.MarkSilent()
 	hello, rewound := readHello(ctx, conn)
 	if ctx.Err() != nil {
 		return nil, nil

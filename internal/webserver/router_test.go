@@ -14,6 +14,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"cadastre/internal/places"
 )
 
 func TestRouterKeepsServicesApart(t *testing.T) {
@@ -24,13 +26,13 @@ func TestRouterKeepsServicesApart(t *testing.T) {
 		t.Fatal(err)
 	}
 	logger := slog.New(slog.DiscardHandler)
-	router := NewRouter(port, NewUnrouted(MaxConnections, logger))
+	router := NewRouter(port, NewUnrouted(MaxUnrouted, logger))
 	for name, p := range map[string]Port{
 		"a": {OtherHosts: OtherHosts{"b.example.com"}, TrustedProxies: Proxies{netip.MustParsePrefix("127.0.0.1/32")}},
 		"b": {OtherHosts: OtherHosts{""}},
 	} {
 		p.Listener, p.TLS = router.Route(name+".example.com", p.TrustedProxies), sample.TLS
-		p.Admission = NewAdmission(MaxConnections, MaxForms, logger)
+		p.Admission = NewAdmission(places.NewRoom(MaxPlaces), MaxForms, logger)
 		handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _, _ = fmt.Fprint(w, name, " for ", r.RemoteAddr) })
 		go func() { _ = Serve(t.Context(), handler, []Port{p}, logger) }()
 	}
@@ -66,7 +68,7 @@ func TestUnroutedConnectionsGiveWay(t *testing.T) {
 	logger := slog.New(slog.DiscardHandler)
 	router := NewRouter(port, NewUnrouted(1, logger))
 	router.Route("stuck.example.com", nil)
-	served := Port{Listener: router.Route("", nil), TLS: sample.TLS, Admission: NewAdmission(MaxConnections, MaxForms, logger)}
+	served := Port{Listener: router.Route("", nil), TLS: sample.TLS, Admission: NewAdmission(places.NewRoom(MaxPlaces), MaxForms, logger)}
 	go func() { _ = Serve(t.Context(), http.NotFoundHandler(), []Port{served}, logger) }()
 	go func() { _ = router.Run(t.Context()) }()
 
