@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -22,6 +23,8 @@ import (
 const (
 	// timesLimit is how often the crowd fills each port.
 	timesLimit = 10
+	// openWaves is how many waves stay open. Older ones have given way, and would only take files.
+	openWaves = 4
 	// goal is the longest that a newcomer may wait.
 	goal = 2 * time.Second
 	// dialers is how many connections the crowd opens at a time.
@@ -30,6 +33,8 @@ const (
 	stepTimeout = 10 * time.Second
 	// turns is into how many parts a wave is divided, so that it fills all ports together.
 	turns = 16
+	// webPorts is how many ports share the places of the web.
+	webPorts = 4
 )
 
 type bench struct {
@@ -45,7 +50,7 @@ func Run(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet("crowd", flag.ExitOnError)
 	bin := flags.String("bin", "bin/cadastre", "the program")
 	only := flags.String("only", "", "run only the crowds whose names contain this")
-	flags.IntVar(&b.memoryMB, "memory-mb", 512, "the node's memory_mb; each 512 need 12,000 open files")
+	flags.IntVar(&b.memoryMB, "memory-mb", 512, "the node's memory_mb; each 512 need 13,000 open files")
 	flags.IntVar(&b.networks, "networks", 2000, "the number of /24 networks that the crowd comes from, at most 60000")
 	if err := load.ParseFlags(flags, args); err != nil {
 		return err
@@ -101,14 +106,19 @@ func (b *bench) measure(ctx context.Context, k kind) error {
 		return err
 	}
 	w := b.newWatch()
-	var conns []net.Conn
+	var waves [timesLimit][]net.Conn
+	opened := 0
 	mostInUse := atRest
 	began := time.Now()
 	_, residentKB, err := load.WatchMemory(b.node.PID, func() error {
 		return w.sendDuring(ctx, func() error {
-			for range timesLimit {
-				wave, err := b.sendWave(ctx, k, len(conns))
-				conns = append(conns, wave...)
+			for n := range waves {
+				var err error
+				waves[n], err = b.sendWave(ctx, k, opened)
+				opened += len(waves[n])
+				if n >= openWaves {
+					hangUp(waves[n-openWaves])
+				}
 				if err != nil {
 					return err
 				}
@@ -122,19 +132,23 @@ func (b *bench) measure(ctx context.Context, k kind) error {
 		})
 	})
 	took := time.Since(began)
-	for _, conn := range conns {
-		_ = conn.Close() // the node may have closed it
-	}
+	hangUp(slices.Concat(waves[:]...))
 	if err != nil {
 		return fmt.Errorf("%s: %w", k.name, err)
 	}
 	takenMB := int((mostInUse - atRest) >> 20)
-	fmt.Printf("%-18s %11d %7.1f %6d ms %6d ms %6d ms %10d %13d\n", k.name, len(conns), took.Seconds(),
+	fmt.Printf("%-18s %11d %7.1f %6d ms %6d ms %6d ms %10d %13d\n", k.name, opened, took.Seconds(),
 		w.customer.Milliseconds(), w.registrar.Milliseconds(), w.resolver.Milliseconds(), takenMB, residentKB>>10)
 	if max(w.customer, w.registrar, w.resolver) > goal || takenMB > b.memoryMB/node.PortsDivisor || int(residentKB>>10) > b.memoryMB {
 		return fmt.Errorf("%s: a goal is missed", k.name)
 	}
 	return nil
+}
+
+func hangUp(conns []net.Conn) {
+	for _, conn := range conns {
+		_ = conn.Close() // it may be closed already
+	}
 }
 
 // port is a public port, and what the crowd does there.
@@ -146,10 +160,11 @@ type port struct {
 
 func (b *bench) listPorts(k kind) []port {
 	limits := (&node.Config{MemoryMB: uint32(b.memoryMB)}).DerivePortLimits()
+	ofWebPort := limits.Web / webPorts
 	return []port{
 		{b.node.EPP, limits.EPP, k.atEPP}, {b.node.DNS, limits.DNS, k.atPlain}, {b.node.WHOIS, limits.WHOIS, k.atPlain},
-		{findHost(b.node.RDAP), limits.RDAP, k.atWeb}, {findHost(b.node.API), limits.API, k.atWeb},
-		{findHost(b.node.Console), limits.Pages, k.atWeb}, {findHost(b.node.Portal), limits.Pages, k.atWeb},
+		{findHost(b.node.RDAP), ofWebPort, k.atWeb}, {findHost(b.node.API), ofWebPort, k.atWeb},
+		{findHost(b.node.Console), ofWebPort, k.atWeb}, {findHost(b.node.Portal), ofWebPort, k.atWeb},
 	}
 }
 

@@ -16,7 +16,7 @@ import (
 
 const (
 	// streams and frameBytes are what the node allows in HTTP/2.
-	streams, frameBytes = 6, 16 << 10
+	streams, frameBytes = 16, 16 << 10
 	// helloBytes, headerBytes and formBytes are a little less than it allows.
 	helloBytes, headerBytes, formBytes = 32_000, 60_000, 60_000
 )
