@@ -132,13 +132,18 @@ func (r *Room) chooseDisplaced(now time.Duration) (displaced *Place, isWorthWait
 func (r *Room) chooseSilent(latest int) *Place {
 	var largest group
 	for network, taken := range r.sampleNetworks {
-		var neighbours group
+		var candidates group
+		silentPlaces := 0
 		for _, place := range taken {
-			if place.canGiveWay() && place.isSilentStranger() && r.arrivals-place.number >= int64(latest) {
-				neighbours.add(place, time.Duration(place.usedAt.Load()))
+			if !place.canGiveWay() || !place.isSilentStranger() {
+				continue
+			}
+			silentPlaces += place.size
+			if r.arrivals-place.number >= int64(latest) {
+				candidates.add(place, time.Duration(place.usedAt.Load()))
 			}
 		}
-		largest.keepLarger(neighbours, network, neighbours.size)
+		largest.keepLarger(candidates, network, silentPlaces)
 	}
 	return largest.idlest
 }

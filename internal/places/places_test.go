@@ -87,7 +87,7 @@ func TestADistantClientOutlastsAFlood(t *testing.T) {
 	}{
 		"silent, from any number of networks":     {speak, arrive, 1 << 16},
 		"speaking, from fewer than the places":    {speak, speak, 30},
-		"silent, before the client has said much": {arrive, arrive, 10},
+		"silent, before the client has said much": {arrive, arrive, 30},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

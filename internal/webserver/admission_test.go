@@ -137,10 +137,10 @@ func (s *service) awaitRoom() {
 	s.Helper()
 	await.True(s.T, patience, "an answer for a newcomer", func() bool {
 		conn, err := s.send("/", 0)
-		defer conn.Close()
 		if err == nil {
 			_, err = http.ReadResponse(bufio.NewReader(conn), nil)
 		}
+		_ = conn.Close()
 		return err == nil
 	})
 }
