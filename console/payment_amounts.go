@@ -65,8 +65,8 @@ func excessWarnings(r *invoice.PaymentRequest, paid money.Amount) []string {
 
 // warnOfReservedMoney warns of a repayment that takes money with which names wait.
 func warnOfReservedMoney(r *invoice.PaymentRequest, repaid money.Amount) []string {
-	free, _ := registry.ParseAmount(invoice.Repayable(r.Balance, r.Reserved, r.Currency), r.Currency) // it is 0 if nothing is free
-	if r.Reserved == "" || !money.Of(free).Less(repaid) {
+	freeMinor, _ := registry.ParseAmount(invoice.Repayable(r.Balance, r.Reserved, r.Currency), r.Currency) // it is 0 if nothing is free
+	if r.Reserved == "" || !money.Of(freeMinor).Less(repaid) {
 		return nil
 	}
 	return []string{"Names wait with " + groupDigits(r.Reserved) + " " + r.Currency + " of this money. If you pay it back, the customer can lose them."}
