@@ -23,8 +23,8 @@ import (
 	"cadastre/test/await"
 )
 
-// patience bounds every wait of the tests.
-const patience = 20 * time.Second
+// waitTimeout bounds every wait of the tests.
+const waitTimeout = 20 * time.Second
 
 func listen(t *testing.T) net.Listener {
 	t.Helper()
@@ -43,7 +43,7 @@ func dial(t *testing.T, port net.Listener) net.Conn {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = conn.Close() })
-	_ = conn.SetDeadline(time.Now().Add(patience))
+	_ = conn.SetDeadline(time.Now().Add(waitTimeout))
 	return conn
 }
 
@@ -135,7 +135,7 @@ func (s *service) wantAnswer(conn net.Conn) {
 // awaitRoom returns when a newcomer has got an answer.
 func (s *service) awaitRoom() {
 	s.Helper()
-	await.True(s.T, patience, "an answer for a newcomer", func() bool {
+	await.True(s.T, waitTimeout, "an answer for a newcomer", func() bool {
 		conn, err := s.send("/", 0)
 		if err == nil {
 			_, err = http.ReadResponse(bufio.NewReader(conn), nil)
@@ -147,7 +147,7 @@ func (s *service) awaitRoom() {
 
 func (s *service) awaitForms(count int) {
 	s.Helper()
-	await.True(s.T, patience, "the forms", func() bool { return s.Admission.forms.Count() == count })
+	await.True(s.T, waitTimeout, "the forms", func() bool { return s.Admission.forms.Count() == count })
 }
 
 // post sends a form in HTTP/2 for a client of the proxy. It returns the status, or 0 for none.
@@ -255,7 +255,7 @@ func TestSixteenRequestsShareAConnectionThatGrowsWithThem(t *testing.T) {
 		t.Errorf("%d places are taken", count)
 	}
 	close(s.finish)
-	await.True(t, patience, "one connection of one place", func() bool { return s.Admission.connections.Count() == 1 })
+	await.True(t, waitTimeout, "one connection of one place", func() bool { return s.Admission.connections.Count() == 1 })
 }
 
 func TestThePlacesOfAConnection(t *testing.T) {
@@ -281,7 +281,7 @@ func TestAStalledFormGivesWay(t *testing.T) {
 	finishFirst := s.stall("192.0.2.1")
 	wantClosed(t, plain)
 	finishSecond := s.stall("192.0.2.2")
-	await.True(t, patience, "the second form in HTTP/2", func() bool { return s.Admission.forms.Stats().Refused == 2 })
+	await.True(t, waitTimeout, "the second form in HTTP/2", func() bool { return s.Admission.forms.Stats().Refused == 2 })
 	if second := finishSecond(); second != http.StatusOK {
 		t.Errorf("the newest form gets %d, on the connection of one that gave way", second)
 	}
@@ -327,7 +327,7 @@ func TestNoTimerKeepsAClosedConnectionInMemory(t *testing.T) {
 		}
 		<-s.begun
 		s.awaitRoom()
-		await.True(t, patience, "the connection is collected", func() bool {
+		await.True(t, waitTimeout, "the connection is collected", func() bool {
 			runtime.GC()
 			return s.late.Value() == nil
 		})
@@ -353,5 +353,5 @@ func TestFailedHandshakesAreCounted(t *testing.T) {
 	s := startService(t, 10, 1)
 	s.wantAnswer(s.begin("/", 0))
 	_, _ = io.WriteString(dial(t, s.Listener), "GET / HTTP/1.1\r\n\r\n")
-	await.True(t, patience, "the count", func() bool { return s.Admission.Stats().FailedHandshakes == 1 })
+	await.True(t, waitTimeout, "the count", func() bool { return s.Admission.Stats().FailedHandshakes == 1 })
 }
