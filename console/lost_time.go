@@ -14,14 +14,6 @@ const (
 	lostSalesPath      = "/lost-sales"
 )
 
-// linkIfAllowed returns a cell with a link, or an empty one for somebody who may not open the page at path.
-func (req *request) linkIfAllowed(text, path string, query ...string) cell {
-	if !req.may(path) {
-		return cell{}
-	}
-	return cell{Text: text, URL: withQuery(path, append(query, "preview", "1")...)}
-}
-
 func listHeldRegistrars(req *request) (*list, error) {
 	lost, err := req.readLostTime("")
 	if err != nil {
@@ -38,7 +30,7 @@ func listHeldRegistrars(req *request) (*list, error) {
 	for _, r := range lost.Registrars {
 		l.Rows = append(l.Rows, row{Cells: []cell{
 			{Text: r.Registrar, URL: pathTo("registrars", r.Registrar)}, {Text: strings.Join(r.DescribeChanges(), " "), Class: "brk"},
-			req.linkIfAllowed("Admit", heldRegistrarsPath+"/admit", "registrar", r.Registrar),
+			linkCell(req.allowedLink("Admit", withQuery(heldRegistrarsPath+"/admit", "registrar", r.Registrar, "preview", "1"))),
 		}})
 	}
 	return l, nil
