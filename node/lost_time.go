@@ -73,17 +73,17 @@ func (l *lostTime) compareWithNewest(ctx context.Context, plan *offsite.Plan, di
 		return fmt.Errorf("open the newest copy: %w", err)
 	}
 	defer func() { _ = newest.Close() }() // it is only read
-	return restored.View(func(was *store.ReadTx) error {
-		return newest.View(func(is *store.ReadTx) error { return l.compare(ctx, was, is) })
+	return restored.View(func(restoredTx *store.ReadTx) error {
+		return newest.View(func(newestTx *store.ReadTx) error { return l.compare(ctx, restoredTx, newestTx) })
 	})
 }
 
-// compare finds the registrars and the names. was is the restored state, and is the newest.
-func (l *lostTime) compare(ctx context.Context, was, is *store.ReadTx) (err error) {
-	peopleThen, peopleNow := listLogins(was), listLogins(is)
-	hasEndedToken := findEndedTokens(was, is)
-	for _, then := range was.Registrars() {
-		now, found := is.Registrar(then.ID)
+// compare finds the registrars to shut out, and the names to keep.
+func (l *lostTime) compare(ctx context.Context, restored, newest *store.ReadTx) (err error) {
+	peopleThen, peopleNow := listLogins(restored), listLogins(newest)
+	hasEndedToken := findEndedTokens(restored, newest)
+	for _, then := range restored.Registrars() {
+		now, found := newest.Registrar(then.ID)
 		if !found {
 			now = &registry.Registrar{}
 		}
@@ -100,14 +100,14 @@ func (l *lostTime) compare(ctx context.Context, was, is *store.ReadTx) (err erro
 			l.registrars = append(l.registrars, &fsmpb.LostAccess{Registrar: string(then.ID), Changes: changes})
 		}
 	}
-	is.EachDomainAfter("", func(d *registry.Domain) bool {
-		if err = ctx.Err(); err == nil && isLostSale(was, d) {
+	newest.EachDomainAfter("", func(d *registry.Domain) bool {
+		if err = ctx.Err(); err == nil && isLostSale(restored, d) {
 			err = l.addSale(d.Name, d.Sponsor)
 		}
 		return err == nil
 	})
-	for _, sale := range is.LostSales() { // an earlier restore has kept these
-		if err == nil && !was.HasDomain(sale.Name) {
+	for _, sale := range newest.LostSales() { // an earlier restore has kept these
+		if err == nil && !restored.HasDomain(sale.Name) {
 			err = l.addSale(sale.Name, sale.Registrar)
 		}
 	}
@@ -118,9 +118,9 @@ func (l *lostTime) compare(ctx context.Context, was, is *store.ReadTx) (err erro
 }
 
 // isLostSale reports whether the restored state lacks a registration. A deleted one counts, since the intruder may have deleted it.
-func isLostSale(was *store.ReadTx, d *registry.Domain) bool {
-	restored, found := was.Domain(d.Name)
-	return !found || restored.ROID != d.ROID
+func isLostSale(restored *store.ReadTx, d *registry.Domain) bool {
+	earlier, found := restored.Domain(d.Name)
+	return !found || earlier.ROID != d.ROID
 }
 
 func (l *lostTime) addSale(name registry.DomainName, sponsor registry.RegistrarID) error {
@@ -160,14 +160,14 @@ func listAccessChanges(then, now *registry.Registrar) (changes []string) {
 	return changes
 }
 
-// findEndedTokens returns the registrars that have an API token which was ended before its time in the lost time.
-func findEndedTokens(was, is *store.ReadTx) map[registry.RegistrarID]bool {
+// findEndedTokens returns the registrars that have lost an API token between the two copies. A token that has only expired does not count.
+func findEndedTokens(restored, newest *store.ReadTx) map[registry.RegistrarID]bool {
 	hasEnded := map[registry.RegistrarID]bool{}
-	was.EachLogins(func(then *registry.Logins) {
-		left := is.LoginsOf(then.Registrar, then.Name).APITokens
+	restored.EachLogins(func(then *registry.Logins) {
+		left := newest.LoginsOf(then.Registrar, then.Name).APITokens
 		for _, token := range then.APITokens {
 			isLeft := slices.ContainsFunc(left, func(t registry.APIToken) bool { return bytes.Equal(t.SHA256, token.SHA256) })
-			if !isLeft && token.ExpiresAt.After(is.Now()) {
+			if !isLeft && token.ExpiresAt.After(newest.Now()) {
 				hasEnded[then.Registrar] = true
 			}
 		}

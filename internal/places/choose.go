@@ -127,8 +127,9 @@ func (r *Room) chooseDisplaced(now time.Duration) (displaced *Place, isWorthWait
 	}
 }
 
-// chooseSilent returns the idlest silent place of the network that has most of them. It passes over
-// so many of the latest arrivals, because a registrar's sessions are all silent for an instant.
+// chooseSilent returns the idlest silent place of the network that has most of them. It spares the
+// latest arrivals, because a registrar's sessions are all silent for an instant. With latest = 100,
+// none of the last 100 connections gives way.
 func (r *Room) chooseSilent(latest int) *Place {
 	var largest group
 	for network, taken := range r.sampleNetworks {

@@ -51,7 +51,7 @@ type Place struct {
 	pool     *Pool
 	occupant io.Closer
 	client   netip.Addr
-	// size is as how many places it counts.
+	// size is 1 at first. After Resize(3), the occupant takes three of the room's places.
 	size int
 	// number is its position among the arrivals of the room.
 	number int64
@@ -136,7 +136,7 @@ func (p *Pool) admit(place *Place, canWait bool) bool {
 	return hasSpace
 }
 
-// makeSpace removes places until at most so many are taken.
+// makeSpace displaces occupants until no more than most places are taken.
 func (r *Room) makeSpace(most int, canWait bool) (displaced []*Place, hasSpace bool) {
 	for r.count > most {
 		place, isWorthWaiting := r.chooseDisplaced(time.Since(r.began))
@@ -227,7 +227,7 @@ func (place *Place) Touch(now time.Time) {
 // MarkSilent notes that the node waits for the client's first message. Touch ends that.
 func (place *Place) MarkSilent() { place.isSilent.Store(true) }
 
-// Resize makes the place count as so many, because its occupant takes that much memory. If too few
+// Resize gives the occupant size places, because it takes that much memory. If too few
 // are free, others give way, or the place itself does.
 func (place *Place) Resize(size int) {
 	p := place.pool

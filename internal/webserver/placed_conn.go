@@ -42,7 +42,7 @@ func (u *usage) endKept() {
 	u.rest()
 }
 
-// countPlaces returns as how many places the connection counts. One that is kept counts as one, so
+// countPlaces returns how many places the connection takes. One that is kept takes only one, so
 // that the share of registrars is a bound on their places.
 func (u *usage) countPlaces() int {
 	if u.kept > 0 {

@@ -141,7 +141,9 @@ func (c *NameChoice) IsWorthOffering() bool {
 
 // Ticked returns the names that are ticked when the choice is opened. They are those of the earlier choice. Without one,
 // they are the names that are not deleted. But nothing is proposed while money waits, since that would be a guess.
-// An order for other names is then no earlier choice, and a tick at them would spend that money.
+//
+// For example, 12.10 wait for one.example or two.example, and the customer orders the renewal of three.example.
+// That order is no choice. A tick at three.example would spend the 12.10, so nothing is ticked.
 func (c *NameChoice) Ticked() (names []string) {
 	hasChosen := slices.ContainsFunc(c.Names, func(name DueName) bool { return name.wasOrdered && (name.IsCovered || c.Credit.IsZero()) })
 	for _, name := range c.Names {
